@@ -26,7 +26,9 @@ std::string one_line(const RefusedRow& row) {
 }
 
 void fail_for(const RefusedRow& row) {
-  throw PermanentFailure(one_line(row) + "; to continue without it, give the sink " + term::kSkipRefusedRows.text() + " and resume", term::any_of({term::kSkipRefusedRows, term::kMessageSize, term::kNewestSchema, term::kOmitField, term::kMessageName}));
+  throw PermanentFailure(
+      one_line(row) + "; to continue without it, give the sink " + term::kSkipRefusedRows.text() + " and resume",
+      term::any_of({term::kSkipRefusedRows, term::kMessageSize, term::kNewestSchema, term::kOmitField, term::kMessageName}));
 }
 
 RefusedRows::RefusedRows(const std::string& place, BadRowOptions options, OperatorContext& context)

@@ -219,7 +219,9 @@ Result<std::int32_t> KafkaClient::partitions(const std::string& topic, Duration 
       rd_kafka_poll(handle_.get(), 100);
       continue;
     }
-    if (state != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{"Kafka at " + brokers_ + ": topic '" + topic + "': " + rd_kafka_err2str(state), state == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? error_codes::kAccessDenied : ErrorCode()};
+    if (state != RD_KAFKA_RESP_ERR_NO_ERROR)
+      return Error{"Kafka at " + brokers_ + ": topic '" + topic + "': " + rd_kafka_err2str(state),
+                   state == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? error_codes::kAccessDenied : ErrorCode()};
     return found->topics[0].partition_cnt;
   }
 }

@@ -104,7 +104,8 @@ class FieldParser {
       if (!json) json = make_message_parser("json", type, {});
       if (const auto error = json->parse(message_row(text, 1), slot_of(type), value)) return "does not fit its field: " + error->message;
     } else if (!parse_plain_field(text, type, value)) {
-      return misfit(name_of(type.kind)) + (text.starts_with("0000-00-00") ? "; to read zero dates as NULL, " + term::kZeroDates.text() : "");
+      return misfit(name_of(type.kind)) +
+             (text.starts_with("0000-00-00") ? "; to read zero dates as NULL, " + term::kZeroDates.text() : "");
     }
     return wrong;
   }

@@ -113,7 +113,8 @@ class TablePublisher final : public postgres::SessionTable {
                                   ", privilege)) FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) privilege";
     if (server_.value(may_write) != "t") {
       throw PermanentFailure(server_.title() + ": permission denied for table " + options_.markers + purpose +
-                             "Grant SELECT, INSERT, UPDATE and DELETE on it" + other, term::kOtherMarkers);
+                                 "Grant SELECT, INSERT, UPDATE and DELETE on it" + other,
+                             term::kOtherMarkers);
     }
     may_delete_notes_ = server_.value("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')") == "t";
   }
@@ -180,7 +181,9 @@ class TablePublisher final : public postgres::SessionTable {
     const std::string lack = server_.title() + ": restored rows have fields for which '" + options_.table +
                              "' no longer has columns: " + joined(writing.left_out, ", ");
     if (parcel.errors == BadRows::Fail)
-      throw PermanentFailure(lack + "; add the columns, or give the sink " + term::kSkipRefusedRows.text() + " to write the rows without them", term::kSkipRefusedRows);
+      throw PermanentFailure(
+          lack + "; add the columns, or give the sink " + term::kSkipRefusedRows.text() + " to write the rows without them",
+          term::kSkipRefusedRows);
     warn(sink_, lack + "; they are written without them");
     return writing;
   }

@@ -18,7 +18,8 @@ bool RecordMaker::fill(void* row, const Tuple& tuple, std::int64_t number) {
 
 void RecordMaker::reject(const Tuple& tuple, const std::string& wrong, std::int64_t number) {
   const std::string text = relational::text_of(tuple);
-  bad_rows_.handle({.text = text}, {split_ + ":" + std::to_string(number) + ": " + wrong, static_cast<std::uint64_t>(number), 1, false, false, term::of_unreadable_row()});
+  bad_rows_.handle({.text = text}, {split_ + ":" + std::to_string(number) + ": " + wrong, static_cast<std::uint64_t>(number), 1, false,
+                                    false, term::of_unreadable_row()});
 }
 
 }  // namespace weir::postgres

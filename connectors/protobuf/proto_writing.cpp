@@ -295,7 +295,8 @@ BodyWriter proto_writer(const RegisteredSchema& schema, const ValueType& type, c
     const auto& written = *file->messages()[i].second;
     if (written.full_name() == options.name || written.name() == options.name) return proto::MessageWriter(file, i, type, options);
   }
-  if (options.name != SchemaOptions().name) throw PermanentFailure("it has no message " + quoted_excerpt(options.name) + ", " + term::kMessageName.text(), term::kMessageName);
+  if (options.name != SchemaOptions().name)
+    throw PermanentFailure("it has no message " + quoted_excerpt(options.name) + ", " + term::kMessageName.text(), term::kMessageName);
   if (BodyWriter choice = proto::choice_writer(file, type, options)) return choice;
   const ValuePart* name = match_fields({}, type, options.name_field).name;
   if (name != nullptr && file->messages().front().second->file()->message_type_count() > 1)

@@ -37,7 +37,12 @@ class FixedSchemaParser final : public CodecParser {
     });
     if (const std::string warning = reader.take_warning(); !warning.empty()) warning_ = location_of(row) + ": " + warning;
     if (!fault) return std::nullopt;
-    return FormatError{location_of(row) + ":" + std::to_string(fault->at + 1) + ": " + fault->text, row.begin.line, fault->at + 1, false, false, fault->details};
+    return FormatError{location_of(row) + ":" + std::to_string(fault->at + 1) + ": " + fault->text,
+                       row.begin.line,
+                       fault->at + 1,
+                       false,
+                       false,
+                       fault->details};
   }
   std::string take_warning() override { return std::exchange(warning_, {}); }
 

@@ -195,7 +195,8 @@ bool BareIntegers::put(Int128 number, ValueSlot to) {
   if (to.is(Kind::Duration)) return put_span(number * kNanosPerMs, to);
   if (!to.is(Kind::Time) && !to.is(Kind::Timestamp) && !to.is(Kind::Date)) return put_integer(number, to);
   if (to.is(Kind::Date) && number > -kMostBareDays && number < kMostBareDays) return put_narrowed<std::int32_t>(number, to);
-  if (number > INT64_MAX || (to.is(Kind::Date) && !unit_)) throw Failure(digits_of({number}) + " is not a time in " + term::kTimeUnit.text(), term::kTimeUnit);
+  if (number > INT64_MAX || (to.is(Kind::Date) && !unit_))
+    throw Failure(digits_of({number}) + " is not a time in " + term::kTimeUnit.text(), term::kTimeUnit);
   return put_instant(instant_of(static_cast<std::int64_t>(number)), to);
 }
 

@@ -28,7 +28,9 @@ class SchemaEncoder final : public CodecEncoder {
     registry_urls(options);
     defers_ = writing.topics_by_record && (options.subject.empty() || options.subject.find(kTopicInSubject) != std::string::npos);
     if (options.use != SchemaUse::Newest) {
-      if (options.version) throw PermanentFailure("a codec's .version is that of its subject's schema; set " + term::kNewestSchema.text(), term::kNewestSchema);
+      if (options.version)
+        throw PermanentFailure("a codec's .version is that of its subject's schema; set " + term::kNewestSchema.text(),
+                               term::kNewestSchema);
       text_ = options.schema.empty() ? setup_->format.schema_of(type_, options) : options.schema;
       registration_ = registration_of(setup_->format.type, text_, options.references);
     } else if (!options.schema.empty()) {

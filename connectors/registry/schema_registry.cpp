@@ -65,7 +65,8 @@ std::vector<std::string> registry_urls(const SchemaOptions& options) {
   if (!options.token.empty() && !(options.user.empty() && options.token_endpoint.empty()))
     throw PermanentFailure("the schema registry accepts one login method: leave out .token, or .user and .token_endpoint");
   if (!options.token_endpoint.empty() && options.user.empty())
-    throw PermanentFailure("the schema registry's .token_endpoint needs a client id and secret: " + term::kSetLogin.text(), term::kSetLogin);
+    throw PermanentFailure("the schema registry's .token_endpoint needs a client id and secret: " + term::kSetLogin.text(),
+                           term::kSetLogin);
   return urls;
 }
 
@@ -208,7 +209,8 @@ Result<std::uint32_t> SchemaRegistry::add(const std::string& subject, const std:
   if (const RegistryReply reply = reply_of(answer); answer.status == 200 && reply.id) return *reply.id;
   if (answer.status != 403 && answer.status != 409 && answer.status != 422) throw Failure(refusal(answer));
   return Error{"the records' schema is not allowed for subject '" + subject + "': " + refusal(answer) +
-               "; to write by the subject's schema, set " + term::kNewestSchema.text(), term::kNewestSchema};
+                   "; to write by the subject's schema, set " + term::kNewestSchema.text(),
+               term::kNewestSchema};
 }
 
 Result<std::uint32_t> SchemaRegistry::look_up(const std::string& subject, const std::string& request) {

@@ -53,7 +53,8 @@ class QueryRows final : public Rows {
     if (!wrong) return true;
     const std::string text = text_of(tuple);
     const auto number = static_cast<std::uint64_t>(read_.record);
-    bad_rows_->handle({.text = text}, {std::string(kQuerySplit) + ":" + std::to_string(number) + ": " + *wrong, number, 1, false, false, term::of_unreadable_row()});
+    bad_rows_->handle({.text = text}, {std::string(kQuerySplit) + ":" + std::to_string(number) + ": " + *wrong, number, 1, false, false,
+                                       term::of_unreadable_row()});
     return false;
   }
 

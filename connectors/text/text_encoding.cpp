@@ -84,8 +84,7 @@ Decoded decode(Encoding encoding, std::string_view bytes, Behind behind, std::sp
 
 std::string_view encoding_remedy(std::string_view text) {
   if (packed_format_of(text) != nullptr) return {};  // it is not text in any encoding
-  if (text.find('\0') != std::string_view::npos)
-    return ": set .encoding = Encoding::Utf16LittleEndian or Utf16BigEndian";
+  if (text.find('\0') != std::string_view::npos) return ": set .encoding = Encoding::Utf16LittleEndian or Utf16BigEndian";
   if (!is_utf8(text)) return ": set .encoding = Encoding::Windows1252 if it is Latin-1 or Windows-1252";
   return {};
 }

@@ -24,6 +24,6 @@ inline constexpr ErrorCode kUpdatingInput{"updating_input"};       // an operato
 inline constexpr ErrorCode kStringAddition{"string_addition"};     // + between strings
 inline constexpr ErrorCode kStalePlan{"stale_plan"};               // the columns of a prepared statement have changed
 inline constexpr ErrorCode kAccessDenied{"access_denied"};         // by a connector's server
-inline constexpr ErrorCode kFieldMismatch{"field_mismatch"};  // a record does not fit a schema; subject: the path of the field
+inline constexpr ErrorCode kFieldMismatch{"field_mismatch"};       // a record does not fit a schema; subject: the path of the field
 
 }  // namespace weir::error_codes

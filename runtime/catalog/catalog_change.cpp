@@ -143,7 +143,8 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
     if (found == nullptr && !command.if_exists) throw Failure("there is no " + named.label(), named.undefined_state());
     if (found == nullptr) jobs_.notices().push_back("there is no " + named.label() + "; skipping");
     if (found == nullptr || has_object(objects, *found)) continue;
-    if (found->kind != named.kind) throw Failure("'" + found->name + "' is a " + found->noun() + ", not a " + named.noun(), sqlstate::kWrongObjectType);
+    if (found->kind != named.kind)
+      throw Failure("'" + found->name + "' is a " + found->noun() + ", not a " + named.noun(), sqlstate::kWrongObjectType);
     if (found->is_of_script())
       throw Failure(found->label() + " belongs to the script of job " + std::to_string(found->job) + "; upgrade or cancel that job");
     objects.push_back(*found);
@@ -186,7 +187,8 @@ void CatalogChange::drop(const CatalogCommand& command) {
 bool CatalogChange::drop_atomically(const std::vector<CatalogObject>& objects) {
   const auto dropped = catalog_.entries().drop(erasing(objects), jobs_of_objects(objects));
   if (dropped) return true;
-  if (dropped.error().status != http::kNotFound) throw CatalogFailure(dropped.error().message, dropped.error().status, dropped.error().details);
+  if (dropped.error().status != http::kNotFound)
+    throw CatalogFailure(dropped.error().message, dropped.error().status, dropped.error().details);
   jobs_.notices().emplace_back("the objects are dropped one by one, because a node is down or runs Weir 0.18");
   return false;
 }

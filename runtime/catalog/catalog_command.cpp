@@ -38,11 +38,13 @@ CatalogObject::Kind parse_catalog_kind(sql::TokenCursor& cursor) {
   if (cursor.skip("CATALOG")) {
     throw Failure(
         "Weir does not support storing a CATALOG on the cluster; submit a script that creates it, or store each of its tables with "
-        "CREATE TABLE and 'connector' = 'iceberg' or 'jdbc'", sqlstate::kFeatureNotSupported);
+        "CREATE TABLE and 'connector' = 'iceberg' or 'jdbc'",
+        sqlstate::kFeatureNotSupported);
   }
   throw Failure(
       "Weir does not support this kind of object in the catalog, which stores only TABLE, VIEW, MATERIALIZED VIEW, FUNCTION and SECRET; "
-      "define temporary objects, models and databases in a script", sqlstate::kFeatureNotSupported);
+      "define temporary objects, models and databases in a script",
+      sqlstate::kFeatureNotSupported);
 }
 
 void expect_end_of_command(sql::TokenCursor& cursor) {
@@ -97,7 +99,8 @@ CatalogCommand parse_catalog_command(std::string_view statement) {
   sql::TokenCursor cursor(sql::tokens_of(text, {}));
   std::optional<CatalogCommand> command = parse_catalog_verb(cursor);
   if (!command)
-    throw Failure("expected CREATE, ALTER, DROP, INSERT, SHOW or DESCRIBE; send a query on its own, and submit a script with SET", sqlstate::kSyntaxError);
+    throw Failure("expected CREATE, ALTER, DROP, INSERT, SHOW or DESCRIBE; send a query on its own, and submit a script with SET",
+                  sqlstate::kSyntaxError);
   if (command->verb == CatalogVerb::List || command->verb == CatalogVerb::ListDependencies) {
     command->value = cursor.accept("LIKE") ? cursor.text("a pattern").text : "%";
     expect_end_of_command(cursor);

@@ -178,7 +178,8 @@ void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPl
   if (job.status == "failed") find_slots(job.id);
   if (job.status == "failed" && cluster_.ask({"DELETE", path_of_job(job.id)}).status == http::kNoContent) {
     const std::string remaining = drop_generated_slots(job.id);
-    throw Failure("the view was not created, because its job failed: " + job.message + (remaining.empty() ? "" : "; " + remaining), job.details.value_or(ErrorDetails()));
+    throw Failure("the view was not created, because its job failed: " + job.message + (remaining.empty() ? "" : "; " + remaining),
+                  job.details.value_or(ErrorDetails()));
   }
   if (job.status != "running") notices_.push_back("the view cannot be read yet, because " + job_status_notice(job));
 }
@@ -207,7 +208,8 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
     return await_upgraded_job(view.job, change);
   }
   const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
-  if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted) throw Failure("the statement was cancelled", sqlstate::kQueryCanceled);
+  if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted)
+    throw Failure("the statement was cancelled", sqlstate::kQueryCanceled);
   notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
 } catch (const Failure&) {
   const CatalogFailure failure = current_catalog_failure();
@@ -229,7 +231,8 @@ void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& ch
         throw Failure("the view keeps its definition, because " + note.text);
     }
   }
-  if (job.status == "failed") throw Failure("the view has its new definition, but its job has failed: " + job.message, job.details.value_or(ErrorDetails()));
+  if (job.status == "failed")
+    throw Failure("the view has its new definition, but its job has failed: " + job.message, job.details.value_or(ErrorDetails()));
   if (job.status != "running") notices_.push_back(job_status_notice(job));
 }
 
@@ -300,7 +303,9 @@ std::uint64_t CatalogJobs::insert(const std::string& statement, const CatalogObj
   const auto is_over = [&](const api::JobInfo& info) { return info.ended_ms || !is_bounded_ || waits_for_slots(info); };
   job = await<api::JobInfo>(path_of_job(job.id), kLongestStatementWait, is_over);
   if (job.status == "finished") return job.records_written;
-  if (job.ended_ms) throw Failure("job " + std::to_string(job.id) + " did not finish: " + (job.message.empty() ? job.status : job.message), job.details.value_or(ErrorDetails()));
+  if (job.ended_ms)
+    throw Failure("job " + std::to_string(job.id) + " did not finish: " + (job.message.empty() ? job.status : job.message),
+                  job.details.value_or(ErrorDetails()));
   if (is_cancelled() && cluster_.ask({"POST", path_of_job(job.id) + "/cancel"}).status < http::kBadRequest)
     throw Failure("the statement was cancelled; the rows that its job has already written remain", sqlstate::kQueryCanceled);
   notices_.push_back("the statement continues in the background: " + job_status_notice(job));

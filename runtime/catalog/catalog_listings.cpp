@@ -40,10 +40,12 @@ api::QueryResult list_dependencies(const CatalogCommand& command, const std::vec
 }
 
 api::QueryResult show_definition(const CatalogObject& object, const Principal& principal) {
-  if (object.kind == CatalogObject::Kind::Secret) throw Failure("permission denied: the value of a secret is never shown", sqlstate::kInsufficientPrivilege);
+  if (object.kind == CatalogObject::Kind::Secret)
+    throw Failure("permission denied: the value of a secret is never shown", sqlstate::kInsufficientPrivilege);
   if (object.definition.empty() && object.job != 0 && principal.owns(object.owner))
     throw Failure(object.label() + " is defined by the script of job " + std::to_string(object.job) + ", which the job's page shows");
-  if (object.definition.empty()) throw Failure("permission denied: this token may not see the definition of " + object.label(), sqlstate::kInsufficientPrivilege);
+  if (object.definition.empty())
+    throw Failure("permission denied: this token may not see the definition of " + object.label(), sqlstate::kInsufficientPrivilege);
   api::QueryResult result = listing_with({"definition"});
   result.rows.push_back({object.definition});
   return result;

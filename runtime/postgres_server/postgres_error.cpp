@@ -9,8 +9,8 @@ std::string error_fields(const PostgresError& error) {
   const std::string severity = terminated(error.severity);
   const std::string routine = error.details.is(error_codes::kStalePlan) ? "R" + terminated("RevalidateCachedQuery") : "";
   const std::string hint = error.details->hint.empty() ? "" : "H" + terminated(error.details->hint);
-  return "S" + severity + "V" + severity + "C" + terminated(std::string(error.state.code)) + "M" + terminated(error.message) + hint + routine +
-         '\0';
+  return "S" + severity + "V" + severity + "C" + terminated(std::string(error.state.code)) + "M" + terminated(error.message) + hint +
+         routine + '\0';
 }
 
 std::string sqlstate_of_query(const QueryError& error) {

@@ -13,7 +13,8 @@ namespace weir::shell {
 /// An error that ends a statement but not its session.
 class PostgresFailure final : public SqlFailure {
  public:
-  PostgresFailure(std::string_view state, const std::string& message, const SharedErrorDetails& details = {}) : SqlFailure({state}, message, details) {}
+  PostgresFailure(std::string_view state, const std::string& message, const SharedErrorDetails& details = {})
+      : SqlFailure({state}, message, details) {}
   explicit PostgresFailure(const QueryError& error);
 };
 

@@ -34,7 +34,8 @@ ScratchDirectory::ScratchDirectory(std::filesystem::path path) : path_(std::move
   std::error_code error;
   std::filesystem::create_directories(path_, error);
   if (!error && ::access(path_.c_str(), W_OK) != 0) error.assign(errno, std::generic_category());
-  if (error) throw Failure("cannot store state on disk in " + path_.string() + ": " + error.message(), system_error_details(error.value(), path_));
+  if (error)
+    throw Failure("cannot store state on disk in " + path_.string() + ": " + error.message(), system_error_details(error.value(), path_));
 }
 
 void ScratchDirectory::drop_abandoned_stores() const {

@@ -27,7 +27,9 @@ HeldDirectory make_live(const fs::path& directory) {
     const fs::path path = named(directory, random_id(), kLive);
     std::error_code error;
     fs::create_directories(path, error);
-    if (error) throw Failure("cannot store state on disk in " + directory.string() + ": " + error.message(), system_error_details(error.value(), directory));
+    if (error)
+      throw Failure("cannot store state on disk in " + directory.string() + ": " + error.message(),
+                    system_error_details(error.value(), directory));
     fs::permissions(path, fs::perms::owner_all, error);  // some file systems have no modes
     if (HeldDirectory live(path); live.is_held() && fs::exists(path, error)) return live;
   }

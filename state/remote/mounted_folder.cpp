@@ -91,7 +91,9 @@ class MountedFolder final : public RemoteFolder {
 
   void check(std::error_code error, const std::string& action, const std::string& name) const {
     if (interrupted_) error = std::make_error_code(std::errc::operation_canceled);
-    if (error) throw Failure("cannot " + action + " " + (root_ / name).string() + ": " + error.message(), system_error_details(error.value(), root_ / name));
+    if (error)
+      throw Failure("cannot " + action + " " + (root_ / name).string() + ": " + error.message(),
+                    system_error_details(error.value(), root_ / name));
   }
 
   const fs::path root_;

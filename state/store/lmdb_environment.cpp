@@ -183,7 +183,9 @@ Result<void> LmdbEnvironment::create(const std::filesystem::path& directory, con
     if (auto written = (*environment)->write(Durability::Now, fill); !written.ok()) return written;
   }
   std::filesystem::rename(unfinished, directory / "data.mdb", error);
-  if (error) return Error{"cannot create " + what + " in " + directory.string() + ": " + error.message(), system_error_details(error.value(), directory)};
+  if (error)
+    return Error{"cannot create " + what + " in " + directory.string() + ": " + error.message(),
+                 system_error_details(error.value(), directory)};
   return sync_directory(directory);
 }
 
@@ -281,8 +283,8 @@ Error LmdbEnvironment::failed_commit(int code, std::uint64_t bytes) {
   if (code == MDB_PANIC || (code == EIO && !full_disk)) stop(file_, code, when_failed_);
   give_back_tail();
   if (full_disk) {
-    return {"cannot write " + file_ +
-            ": the disk is full; " + std::string(when_full_), ErrorDetails{.code = error_codes::kDiskFull, .path = file_}};
+    return {"cannot write " + file_ + ": the disk is full; " + std::string(when_full_),
+            ErrorDetails{.code = error_codes::kDiskFull, .path = file_}};
   }
   return {"cannot write " + file_ + ": " + mdb_strerror(code), system_error_details(code, file_)};
 }
@@ -312,8 +314,9 @@ void LmdbEnvironment::give_back_tail() const {
 Error LmdbEnvironment::is_full() const {
   const bool at_limit = map_bytes_ >= limit_bytes_;
   return {file_ + " is full: it may hold " + bytes_text(map_bytes_) + "; keep fewer checkpoints or raise " +
-          (at_limit ? "the limit of the checkpoint store, a program's --state-limit or a node's --checkpoint-store"
-                    : "the process's address space limit"), ErrorDetails{.code = error_codes::kStoreFull, .path = file_}};
+              (at_limit ? "the limit of the checkpoint store, a program's --state-limit or a node's --checkpoint-store"
+                        : "the process's address space limit"),
+          ErrorDetails{.code = error_codes::kStoreFull, .path = file_}};
 }
 
 bool LmdbEnvironment::grow() {

@@ -30,8 +30,7 @@ TopicWriting writing_of(const TableSpec& table) {
   writing.fixed_partitions = options.has("sink.partitioner") && options.is("sink.partitioner", "fixed");
   if (writing.topic.empty() && !written_metadata(table, "topic"))
     throw TableError("a table of several topics needs a column for the metadata 'topic' to be written to");
-  if (writing.topic.empty() && writing.fixed_partitions)
-    options.refuse_unsupported("sink.partitioner", "as 'fixed' for several topics");
+  if (writing.topic.empty() && writing.fixed_partitions) options.refuse_unsupported("sink.partitioner", "as 'fixed' for several topics");
   return writing;
 }
 

@@ -44,8 +44,8 @@ auto message_check(const KafkaTopic& options, std::shared_ptr<const KnownRules> 
     for (std::size_t at = 0; at < rows.size();) {
       const StagedKafkaMessage message = staged_message_at(rows, at, layout);
       if (const std::size_t bytes = message.bytes + kMessageOverhead; bytes > limit) {
-        return RowFault{"value", "Kafka: a message is too large; raise " + term::kMessageSize.text() + " and for the topic: " +
-                                     std::to_string(bytes) + " bytes, at most " + std::to_string(limit)};
+        return RowFault{"value", "Kafka: a message is too large; raise " + term::kMessageSize.text() +
+                                     " and for the topic: " + std::to_string(bytes) + " bytes, at most " + std::to_string(limit)};
       }
       if (auto fault = known ? known->fault_of_content(message) : std::nullopt) return fault;
       at += message.bytes;

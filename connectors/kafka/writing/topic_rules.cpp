@@ -35,8 +35,7 @@ TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, con
     return rules;
   }
   const Result<std::int32_t> partitions = client.partitions(topic, kRulesTimeout);
-  if (!partitions && !partitions.error().is(error_codes::kAccessDenied))
-    throw Failure(partitions.error().message);
+  if (!partitions && !partitions.error().is(error_codes::kAccessDenied)) throw Failure(partitions.error().message);
   if (!partitions || *partitions == 0) {
     rules.unusable = partitions ? cluster + " has no topic '" + topic + "'; create it or correct its name" : partitions.error().message;
     return rules;

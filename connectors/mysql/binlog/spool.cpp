@@ -23,7 +23,8 @@ std::string spool_directory() {
 
 [[noreturn]] void fail_spool() {
   const int code = errno;
-  throw Failure("cannot use a temporary file in " + spool_directory() + " ($TMPDIR): " + std::generic_category().message(code), system_error_details(code, spool_directory() + "/"));
+  throw Failure("cannot use a temporary file in " + spool_directory() + " ($TMPDIR): " + std::generic_category().message(code),
+                system_error_details(code, spool_directory() + "/"));
 }
 
 }  // namespace

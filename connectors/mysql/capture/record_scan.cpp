@@ -79,7 +79,8 @@ class RecordOutput final : public ScanOutput {
   }
 
   void reject(const TableName& table, const std::string& wrong) {
-    bad_rows_.handle({.text = relational::text_of(tuple_)}, {table.text() + ": " + wrong, count_, 1, false, false, term::of_unreadable_row()});
+    bad_rows_.handle({.text = relational::text_of(tuple_)},
+                     {table.text() + ": " + wrong, count_, 1, false, false, term::of_unreadable_row()});
   }
 
   const RecordTypes types_;

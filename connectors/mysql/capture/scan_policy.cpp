@@ -89,7 +89,8 @@ void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, cons
     const auto* old = column_named(before, name);
     const auto* now = column_named(after, name);
     const std::string title = column_title(name, table.name);
-    if (now == nullptr && old != nullptr) throw PermanentFailure(title + " was dropped; " + term::kRemoveColumn.text() + ", and resume the job", term::kRemoveColumn);
+    if (now == nullptr && old != nullptr)
+      throw PermanentFailure(title + " was dropped; " + term::kRemoveColumn.text() + ", and resume the job", term::kRemoveColumn);
     if (now == nullptr) {
       session_.capture.warn_once(title + " does not exist, and is NULL until it is added");
       continue;

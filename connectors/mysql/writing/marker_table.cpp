@@ -27,7 +27,8 @@ MarkerTable::MarkerTable(Connection& server, const TablePath& table, std::string
                 " SET number = 0 WHERE FALSE; DELETE FROM " + table_ + " WHERE FALSE");
   } catch (const ServerError& error) {
     throw PermanentFailure(std::string(error.what()) + "; to write each row exactly once, the sink records its progress in the table " +
-                           table_ + ". Grant CREATE, SELECT, INSERT, UPDATE and DELETE on it, or name " + term::kOtherMarkers.text(), term::kOtherMarkers);
+                               table_ + ". Grant CREATE, SELECT, INSERT, UPDATE and DELETE on it, or name " + term::kOtherMarkers.text(),
+                           term::kOtherMarkers);
   }
 }
 

@@ -107,7 +107,8 @@ std::string CaptureSession::advice_on_state(const std::string& place) const {
          comma_list(concerned, [](const std::string& scan) { return "--drop-state '" + scan + "'"; }, " ");
 }
 
-void CaptureSession::lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better, const SharedErrorDetails& details) const {
+void CaptureSession::lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better,
+                          const SharedErrorDetails& details) const {
   if (options_.is_trial) throw lost_position({source_, place, cause, evidence, "start the trial over"});
   const auto any_starts = [this](PostgresStart start) { return std::ranges::count(options_.tables, start, &CapturedTable::start) > 0; };
   std::vector<std::string> first;

@@ -58,9 +58,12 @@ class CaptureSession {
 
   /// "PostgreSQL at db:5432"
   const std::string& server() const { return server_; }
-  [[noreturn]] void refuse(const std::string& why, const SharedErrorDetails& details = {}) const { throw PermanentFailure(server_ + ": " + why, details); }
+  [[noreturn]] void refuse(const std::string& why, const SharedErrorDetails& details = {}) const {
+    throw PermanentFailure(server_ + ": " + why, details);
+  }
   /// Fails the job with advice on reading the tables again. `better` describes an alternative remedy, if there is one.
-  [[noreturn]] void lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better = {}, const SharedErrorDetails& details = {}) const;
+  [[noreturn]] void lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better = {},
+                         const SharedErrorDetails& details = {}) const;
   /// Handles a change that is not in the WAL: fails the job, or returns a notice for the task.
   Captured unlogged(std::size_t index, const std::string& what) const;
   /// "table 'orders' of PostgreSQL at db:5432"

@@ -140,9 +140,10 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
     const std::string lacks = "publication '" + publication + "' lacks table '" + table + "'";
     if (session_.progress()[index].begun()) session_.lose(session_.server(), PositionLoss::Expired, lacks);
     const bool is_named = !session_.options().publication.empty();
-    session_.refuse(lacks + (is_named ? "; " : "; choose " + term::kOtherSlot.text() + " if that is another job's, or ") + "run ALTER PUBLICATION " +
-                    quote_name(publication) + " ADD TABLE " + quote_table(table) +
-                    (shape.partitioned ? " and set its publish_via_partition_root" : ""), term::kOtherSlot);
+    session_.refuse(lacks + (is_named ? "; " : "; choose " + term::kOtherSlot.text() + " if that is another job's, or ") +
+                        "run ALTER PUBLICATION " + quote_name(publication) + " ADD TABLE " + quote_table(table) +
+                        (shape.partitioned ? " and set its publish_via_partition_root" : ""),
+                    term::kOtherSlot);
   }
   if (!session_.options().publication.empty() && !session_.progress()[index].begun() && !shape.publication.left_out.empty())
     session_.refuse(lasting_losses(shape, publication).front());

@@ -110,7 +110,8 @@ std::optional<SlotState> find_usable_slot(Connection& server, const CaptureSessi
   const CaptureOptions& options = session.options();
   const std::string about = slot_title(server, options.slot);
   std::optional<SlotState> slot = find_slot(server, options.slot);
-  if (slot && !slot->ours) throw PermanentFailure(about + "is for another database or plugin; choose " + term::kOtherSlot.text(), term::kOtherSlot);
+  if (slot && !slot->ours)
+    throw PermanentFailure(about + "is for another database or plugin; choose " + term::kOtherSlot.text(), term::kOtherSlot);
   if (slot && slot->synced) throw Failure(about + "cannot be read before this standby is promoted");
   if (slot && slot->reader && options.owns_slot()) throw Failure(about + "is in use by another reader, process " + *slot->reader);
   if (!slot && options.is_trial && session.begun())

@@ -63,7 +63,8 @@ void TableDecoder::bind() {
     const std::string about = "column '" + name + "' of '" + table().name + "' ";
     if (!was_added_later(name)) session_.refuse(about + "is gone; " + term::kRemoveColumn.text() + ", and resume", term::kRemoveColumn);
     if (field.type->kind != Kind::Optional)
-      session_.refuse(about + "is newer than changes that the job has yet to read; " + term::kNullableColumn.text() + ", and resume", term::kNullableColumn);
+      session_.refuse(about + "is newer than changes that the job has yet to read; " + term::kNullableColumn.text() + ", and resume",
+                      term::kNullableColumn);
   }
   for (const KeyColumn& column : shape().key) {
     const auto found = find_logged(column.name);

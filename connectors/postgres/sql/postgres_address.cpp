@@ -121,7 +121,8 @@ Keywords keywords_of_url(const TableOptions& options) {
 void refuse_unix_sockets(const std::string& hosts) {
   const std::string list = "," + hosts + ",";
   if (list.find_first_of("/@") == std::string::npos && list.find(",,") == std::string::npos) return;
-  throw TableError({}, "permission denied: connecting to PostgreSQL through a Unix socket requires the role admin; name a host", sqlstate::kInsufficientPrivilege);
+  throw TableError({}, "permission denied: connecting to PostgreSQL through a Unix socket requires the role admin; name a host",
+                   sqlstate::kInsufficientPrivilege);
 }
 
 postgres::Server server_of(Keywords keywords, const TableOptions& options) {

@@ -46,7 +46,8 @@ std::optional<ConnectedTable> dead_letter_table(const TableSpec& table, const Ta
     connected.writing();
     return connected;
   } catch (const TableError& error) {
-    throw TableError({.option = kDeadLetterPrefix + error.about.option}, std::string("its dead-letter table is invalid: ") + error.what(), error.details());
+    throw TableError({.option = kDeadLetterPrefix + error.about.option}, std::string("its dead-letter table is invalid: ") + error.what(),
+                     error.details());
   }
 }
 

@@ -16,7 +16,8 @@ constexpr auto kFileOptionEndings = std::to_array<std::string_view>(
 
 void check_confined_path(const TableOptions& options, const std::string& key, std::string path, FileAccess access) {
   if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
-  if (const auto allowed = confinement()->check(path, access); !allowed) options.refuse(key, "is not allowed: " + allowed.error().message, allowed.error().details);
+  if (const auto allowed = confinement()->check(path, access); !allowed)
+    options.refuse(key, "is not allowed: " + allowed.error().message, allowed.error().details);
 }
 
 }  // namespace
@@ -27,7 +28,8 @@ void check_confined_options(const TableOptions& options, FileAccess access) {
     if (key.ends_with(".from-environment") || (key.ends_with("s3.instance-role") && options.enabled(key))) {
       options.refuse(key,
                      "is not allowed: permission denied: the node's environment and credentials require the role admin; use a stored "
-                     "secret, or '.from-file' with a file in your own directory", sqlstate::kInsufficientPrivilege);
+                     "secret, or '.from-file' with a file in your own directory",
+                     sqlstate::kInsufficientPrivilege);
     }
     const bool is_remote = value.find("://") != std::string::npos && !value.starts_with("file:") && !value.starts_with('/');
     const bool is_data = key == "path" || key == "connector.path" || key == "table-path" || (key == "warehouse" && !options.has("uri"));

@@ -165,8 +165,10 @@ OptionRules selected_format_rules(const OptionRules& rules, const TableOptions& 
     if (!name) continue;
     const OptionTable* const format = find_option_table(OptionTable::Kind::Format, *name);
     if (format == nullptr) {
-      throw TableError({.option = key}, "the format '" + *name + "' is not supported; the formats are " +
-                                            joined(option_table_names(OptionTable::Kind::Format), ", "), ErrorDetails{.hint = *name == "orc" ? "'parquet' is the columnar format that Weir supports" : ""});
+      throw TableError(
+          {.option = key},
+          "the format '" + *name + "' is not supported; the formats are " + joined(option_table_names(OptionTable::Kind::Format), ", "),
+          ErrorDetails{.hint = *name == "orc" ? "'parquet' is the columnar format that Weir supports" : ""});
     }
     const std::size_t first = selected.size();
     append_rules(selected, format->rules, rule.key.substr(0, rule.key.rfind("format")) + *name + ".");

@@ -20,7 +20,9 @@ TableConnectorPtr find_connector(const TableSpec& table, const std::string& key,
   const auto listed = connectors.by_name.find(name);
   if (listed != connectors.by_name.end() && !needs_module) return listed->second;
   if (TableConnectorPtr loaded = connectors.load ? connectors.load(table) : nullptr) return loaded;
-  if (is_remote) table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3), ErrorDetails{.hint = "use a local path, S3 or HDFS"});
+  if (is_remote)
+    table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3),
+                         ErrorDetails{.hint = "use a local path, S3 or HDFS"});
   throw TableError({.option = key}, "the connector '" + name + "' is not supported" + advice_on_connector(name));
 }
 

@@ -123,8 +123,9 @@ std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_vie
     const OptionRule* rule = rule_for(key, rules);
     if (rule == nullptr) {
       const std::string advice = advice_on_key(key, rules);
-      throw TableError({.option = key}, "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice,
-                       ErrorDetails{.hint = advice.empty() ? "remove the option; 'weir connectors NAME' lists the options of a connector" : ""});
+      throw TableError(
+          {.option = key}, "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice,
+          ErrorDetails{.hint = advice.empty() ? "remove the option; 'weir connectors NAME' lists the options of a connector" : ""});
     }
     if (rule->type == OptionType::Unsupported) refuse_unsupported(key);
     if (rule->type == OptionType::Ignored) notices.push_back({key, "option '" + key + "' " + why_ignored(key, *rule, rules)});
@@ -273,8 +274,8 @@ Secret TableOptions::secret(std::string_view key) const {
 
 void TableOptions::refuse_unsupported(std::string_view key, const std::string& when) const {
   const char* const hint = key.starts_with("properties.sasl.")
-      ? "authenticate with SASL/PLAIN, SASL/SCRAM or a TLS client certificate"
-      : "remove the option if the job can do without it; 'weir connectors NAME' lists the supported options";
+                               ? "authenticate with SASL/PLAIN, SASL/SCRAM or a TLS client certificate"
+                               : "remove the option if the job can do without it; 'weir connectors NAME' lists the supported options";
   refuse(key, "is not supported" + (when.empty() ? "" : " " + when), ErrorDetails{.hint = hint});
 }
 

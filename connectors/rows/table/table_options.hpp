@@ -28,7 +28,8 @@ class TableError : public PermanentFailure {
   };
 
   explicit TableError(const std::string& message) : PermanentFailure(message) {}
-  TableError(About at_fault, const std::string& message, const SharedErrorDetails& details = {}) : PermanentFailure(message, details), about(std::move(at_fault)) {}
+  TableError(About at_fault, const std::string& message, const SharedErrorDetails& details = {})
+      : PermanentFailure(message, details), about(std::move(at_fault)) {}
 
   About about;
 };

@@ -95,7 +95,8 @@ bool is_point_in_time(const DataType& type) { return type.is_timestamp() || type
   std::string message = "there is no operator " + name_of(call.type(0)) + " " + std::string(sign) + " " + name_of(call.type(1));
   if (sign == "-" && is_point_in_time(call.type(0)) && is_point_in_time(call.type(1))) message += ": use TIMESTAMPDIFF";
   else if (is_point_in_time(call.type(0)) && call.type(1).is_number()) message += ": use an interval, such as INTERVAL '1' DAY";
-  else if (sign == "+" && call.type(0).is_text() && call.type(1).is_text()) throw CallError(sqlstate::kUndefinedFunction, message + ": use || to concatenate strings", {}, error_codes::kStringAddition);
+  else if (sign == "+" && call.type(0).is_text() && call.type(1).is_text())
+    throw CallError(sqlstate::kUndefinedFunction, message + ": use || to concatenate strings", {}, error_codes::kStringAddition);
   else if (call.type(0).is_text() || call.type(1).is_text()) message += ": CAST the string";
   call.refuse(message);
 }

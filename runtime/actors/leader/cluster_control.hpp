@@ -42,7 +42,7 @@ struct LiveJob {
   std::shared_ptr<const JobJournal> journal = {};                       // owned with the supervisor, and read on its thread alone
   std::optional<wire::StoringFailed> refused_part = {};                 // the last one for which a node's disk was at fault
   std::optional<UploadStatus> upload = {};                              // absent unless checkpoints go to object storage
-  SharedErrorDetails why_details = {};  // while it waits for slots
+  SharedErrorDetails why_details = {};                                  // while it waits for slots
 
   /// Adds rows to the taps that are open.
   void add_tapped(const std::vector<SeenRow>& rows);

@@ -99,7 +99,9 @@ bool ClusterMonitor::on_packet(ClusterNodeId from, const message::Packet& packet
   message::on<wire::HistoryWanted>(packet, [&](const wire::HistoryWanted&) { send_copy(from, packet.job); });
   message::on<wire::HistoryCopy>(packet, [&](const wire::HistoryCopy& copy) { on_copy(from, packet.job, copy.steps, now); });
   message::on<wire::StoringFailed>(packet, [&](const wire::StoringFailed& failed) {
-    if (failed.node != 0) node_monitor_.store_failed(now.wall_ms, name_of(failed.node), failed.message, wire::received_error(failed.message, failed.details).details);
+    if (failed.node != 0)
+      node_monitor_.store_failed(now.wall_ms, name_of(failed.node), failed.message,
+                                 wire::received_error(failed.message, failed.details).details);
   });
   return wire::is_for_monitor(packet.kind);
 }

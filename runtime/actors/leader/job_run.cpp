@@ -153,7 +153,8 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
-    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment, wire::received_failure(m));
+    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment,
+           wire::received_failure(m));
   });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
@@ -176,9 +177,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     if (m.node != 0) job_.live.refused_part = m;
     supervisor.store_failed(m.checkpoint, m.message, now, wire::received_error(m.message, m.details).details);
   });
-  message::on<wire::TaskFailed>(packet, [&](const wire::TaskFailed& m) {
-    failed(FailedBy::Code, wire::received_failure(m));
-  });
+  message::on<wire::TaskFailed>(packet, [&](const wire::TaskFailed& m) { failed(FailedBy::Code, wire::received_failure(m)); });
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
     for (const wire::TaskFigures& task : m.tasks) job_.live.note(known(task.task), task);
     if (m.process) job_.live.processes[from] = *m.process;

@@ -26,7 +26,8 @@ void TakeOver::ask() {
 
 void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
   const auto said = [&](const TaskFailure& failure) {
-    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + describe(failure) + away(), failure.details);
+    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + describe(failure) + away(),
+            failure.details);
   };
   message::on<wire::WorkerReport>(packet, [&](const auto& m) { on_report(from, m); });
   message::on<wire::TaskFinished>(packet, [&](const auto& m) { finished_.insert(m.task); });
@@ -79,7 +80,8 @@ void TakeOver::give_up(const std::string& why, const SharedErrorDetails& details
   job_.live.shape.reset();
   job_.environment.warn(job_.id, "attempt " + std::to_string(job_.attempt) + " has ended: " + why);
   job_.show("restarting", why);
-  job_.supervisor.journal()->restarted({.attempt = job_.attempt, .failed_at = job_.now(), .why = why, .in_take_over = true, .details = details});
+  job_.supervisor.journal()->restarted(
+      {.attempt = job_.attempt, .failed_at = job_.now(), .why = why, .in_take_over = true, .details = details});
   if (change_.tried() != 0 && !change_.tries_revival()) change_.driver().undo(why, job_.now());
   job_.tell_nodes(wire::KillWorker{});
   deadline_ = job_.now() + job_.environment.lease();

@@ -77,9 +77,9 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
     collect_phases(*live);
   }
   if (record.outcome) {
-seen.message = record.outcome->message;
-seen.details = record.outcome->details;
-}
+    seen.message = record.outcome->message;
+    seen.details = record.outcome->details;
+  }
   monitor_.observe(seen);
   tasks_ = seen.shape != nullptr ? seen.shape->tasks.size() : 0;
   workers_ = std::move(seen.workers);
@@ -148,7 +148,10 @@ MachineLoad load_of(const api::MachineInfo& machine) {
 
 api::HealthInfo health_of_ended(const JobRecord& record) {
   JobMonitor monitor;
-  monitor.observe({.now_ms = record.ended_ms, .status = status_of(record, nullptr), .message = record.outcome->message, .details = record.outcome->details});
+  monitor.observe({.now_ms = record.ended_ms,
+                   .status = status_of(record, nullptr),
+                   .message = record.outcome->message,
+                   .details = record.outcome->details});
   return monitor.health();
 }
 

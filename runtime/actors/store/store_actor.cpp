@@ -53,7 +53,8 @@ class Store {
       take(packet);
     } catch (...) {
       const std::string why = current_exception_text();
-      dispatch<wire::StoreParts>(packet, [&](const auto& m) { tell(asker(), packet.attempt, wire::PartsStored{m.request, why, 0, ErrorDetails()}); });
+      dispatch<wire::StoreParts>(
+          packet, [&](const auto& m) { tell(asker(), packet.attempt, wire::PartsStored{m.request, why, 0, ErrorDetails()}); });
       dispatch<wire::ReadParts>(packet, [&](const auto& m) { tell(asker(), packet.attempt, wire::PartsRead{m.request, {}, why}); });
     }
   }
@@ -224,7 +225,8 @@ class Store {
   void on_stored(const wire::PartsStored& stored) {
     const auto one = storing_.find(stored.request);
     if (one == storing_.end()) return;
-    if (!stored.error.empty()) return finish_storing(one, wire::received_error(stored.error, stored.details).with_context("another node: "), stored.node);
+    if (!stored.error.empty())
+      return finish_storing(one, wire::received_error(stored.error, stored.details).with_context("another node: "), stored.node);
     for (const ClusterNodeId node : one->second.waiting) {
       const auto other = options_.others->find(node);
       if (other != options_.others->end() && same_node(other->second)) return stored_by(one, node);

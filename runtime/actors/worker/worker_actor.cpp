@@ -174,7 +174,8 @@ class Worker {
   }
   void on_failed(const message::Failed& failed) {
     const TaskFailure& failure = failed.failure;
-    tell_failure(wire::TaskFailed{failed.task, failure.operator_name, failure.position, failure.message, failure.remedy == TaskFailure::Remedy::None, *failure.details});
+    tell_failure(wire::TaskFailed{failed.task, failure.operator_name, failure.position, failure.message,
+                                  failure.remedy == TaskFailure::Remedy::None, *failure.details});
   }
   void on_finished(const message::Finished& finished) {
     finished_.insert(finished.task);
@@ -210,7 +211,9 @@ class Worker {
     if (writer_ && down.source == writer_.address()) return fail("its checkpoint writer ended: " + reason_text(down.reason));
     const auto task = attempt_ ? attempt_->on_down(down.source) : std::nullopt;
     if (task) end_if_retired();
-    if (task) tell_failure(wire::TaskFailed{*task, plan_->task_name(*task), "", "its actor ended: " + to_string(down.reason), false, ErrorDetails()});
+    if (task)
+      tell_failure(
+          wire::TaskFailed{*task, plan_->task_name(*task), "", "its actor ended: " + to_string(down.reason), false, ErrorDetails()});
   }
 
  private:
@@ -231,7 +234,9 @@ class Worker {
     self_->send(options_.node, *failure_);
   }
 
-  void fail(const std::string& message, const SharedErrorDetails& details = {}) { tell_failure(wire::WorkerFailed{message, false, "", *details}); }
+  void fail(const std::string& message, const SharedErrorDetails& details = {}) {
+    tell_failure(wire::WorkerFailed{message, false, "", *details});
+  }
 
   void on_assign(const wire::Assign& assign) {
     auto plan = [&] {
@@ -239,7 +244,9 @@ class Worker {
       return options_.load(assign);
     }();
     series_ = options_.series(assign);
-    if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true, series_ == series_of(kVersion) ? "" : series_, *plan.error().details});
+    if (!plan)
+      return tell_node(
+          wire::WorkerFailed{plan.error().message, true, series_ == series_of(kVersion) ? "" : series_, *plan.error().details});
     plan_ = std::move(plan).or_throw();
     if ((plan_->state.uses_disk || has_keyed_sinks(plan_->graph)) && !options_.disk) {
       auto disk = open_state_disk(assign.scratch, state_memory_bytes(plan_->state));

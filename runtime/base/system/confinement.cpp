@@ -142,8 +142,9 @@ Result<void> Confinement::check(const std::filesystem::path& path, FileAccess ac
     names += (names.empty() ? "" : ", ") + directory.string();
   }
   return Error{"permission denied: the developer '" + owner + "' may " + (access == FileAccess::Read ? "read " : "write ") +
-               (names.empty() ? "no files on this node" : "only absolute paths within " + names) +
-               "; an administrator configures this with 'weir node --sql-directories'", sqlstate::kInsufficientPrivilege};
+                   (names.empty() ? "no files on this node" : "only absolute paths within " + names) +
+                   "; an administrator configures this with 'weir node --sql-directories'",
+               sqlstate::kInsufficientPrivilege};
 }
 
 bool is_instance_metadata(const sockaddr& address) {

@@ -173,7 +173,8 @@ Result<void> check_links(const ClusterState& state, const command::DropObjects& 
   for (const auto& [holder, links] : links_by_holder(state)) {
     if (dropped.contains(holder)) continue;
     for (const CatalogObject& used : links.uses) {
-      if (dropped.contains(holder_of(used))) return Error{used.label() + " is used by " + links.label() + kChangeDependents, sqlstate::kDependentObjects};
+      if (dropped.contains(holder_of(used)))
+        return Error{used.label() + " is used by " + links.label() + kChangeDependents, sqlstate::kDependentObjects};
     }
   }
   return {};

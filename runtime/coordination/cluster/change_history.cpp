@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/dataflow/state_effects.hpp>
 #include <weir/base/sql_states.hpp>
+#include <weir/dataflow/state_effects.hpp>
 
 namespace weir {
 namespace {

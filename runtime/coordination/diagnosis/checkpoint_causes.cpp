@@ -51,7 +51,8 @@ Finding failing_checkpoints(const JobObservation& job, const std::string& none_f
   if (!is_full_disk(checkpoints.failure_details)) return finding;
   const bool where_known = !checkpoints.failure_node.empty() || job.node_of_task.empty();
   finding.cause = Cause::FullDisk;
-  finding.sentence = none_for + (where_known ? full_disk_text(checkpoints.failure_node, checkpoints.failure_details) : "a disk") + " is full";
+  finding.sentence =
+      none_for + (where_known ? full_disk_text(checkpoints.failure_node, checkpoints.failure_details) : "a disk") + " is full";
   finding.advice = "Free space on that disk, or raise the store's limit. The job then resumes automatically, without data loss.";
   finding.facts.push_back(phrase::line(checkpoints.failure));
   finding.hold = 0s;

@@ -51,7 +51,8 @@ void NodeMonitor::observe(std::int64_t now_ms, const std::string& node, const Ma
   const auto since = [&](bool holds, std::optional<std::int64_t> before) {
     return holds ? std::optional(before.value_or(now_ms)) : std::nullopt;
   };
-  kept.disk_since_ms = since(has_full_disk(load) || !kept.store_failure.message.empty() || disk_lasts_s(load, kept.disk_free), kept.disk_since_ms);
+  kept.disk_since_ms =
+      since(has_full_disk(load) || !kept.store_failure.message.empty() || disk_lasts_s(load, kept.disk_free), kept.disk_since_ms);
   // Hysteresis: a resource counts as scarce until clearly more of it is free.
   kept.memory_since_ms = since(memory_share(load) >= (kept.memory_since_ms ? 0.9 : kScarceMemory), kept.memory_since_ms);
   kept.cpu_since_ms = since(load.cpu.value_or(0) >= (kept.cpu_since_ms ? 0.8 : kBusyCores), kept.cpu_since_ms);
@@ -84,9 +85,10 @@ std::optional<api::HealthInfo> NodeMonitor::problem(std::int64_t now_ms, const s
   }
   if (std::optional<api::HealthInfo> disk = disk_problem(node)) return disk;
   if (!kept.store_failure.message.empty()) {
-    return node_problem({Cause::FailingCheckpoints, Level::Stuck, "the disk of " + name + " fails: " + phrase::line(kept.store_failure.message),
-                         "Check that disk and the node's log."},
-                        node, kept.disk_since_ms);
+    return node_problem(
+        {Cause::FailingCheckpoints, Level::Stuck, "the disk of " + name + " fails: " + phrase::line(kept.store_failure.message),
+         "Check that disk and the node's log."},
+        node, kept.disk_since_ms);
   }
   if (kept.memory_since_ms) {
     return node_problem(
@@ -107,8 +109,8 @@ std::optional<api::HealthInfo> NodeMonitor::disk_problem(const std::string& node
   const bool full = has_full_disk(kept.load) || diagnosis::is_full_disk(kept.store_failure.details);
   const std::optional<double> lasts_s = disk_lasts_s(kept.load, kept.disk_free);
   if (!full && !lasts_s) return std::nullopt;
-  std::string sentence =
-      diagnosis::full_disk_text(node, kept.store_failure.details) + (full ? " is full" : " will be full in about " + phrase::rough_time(*lasts_s));
+  std::string sentence = diagnosis::full_disk_text(node, kept.store_failure.details) +
+                         (full ? " is full" : " will be full in about " + phrase::rough_time(*lasts_s));
   // A quota or a limit on files' size fills a disk that has room.
   if (kept.load.disk_free_bytes && *kept.load.disk_free_bytes < kept.load.disk_bytes.value_or(0) / 10) {
     sentence += ": " + phrase::bytes(static_cast<double>(*kept.load.disk_free_bytes)) + " of " +

@@ -186,7 +186,9 @@ void JobSupervisor::stop(ProcessingTime now) {
 
 void JobSupervisor::quit() { end_with({JobOutcome::State::Stopped, "", restored_from_}); }
 
-void JobSupervisor::fail(const std::string& message, const SharedErrorDetails& details) { end_with({JobOutcome::State::Failed, message, restored_from_, 0, details}); }
+void JobSupervisor::fail(const std::string& message, const SharedErrorDetails& details) {
+  end_with({JobOutcome::State::Failed, message, restored_from_, 0, details});
+}
 
 void JobSupervisor::end_with(JobOutcome outcome) {
   if (phase_ == Phase::Ended || outcome_) return;

@@ -50,7 +50,8 @@ Result<api::ChangeRequest> authorized_change(api::ChangeRequest request, const a
   if (const auto owned = check_owner(principal, owner, "job " + std::to_string(job.id)); !owned) return owned.error();
   const auto named = request.options.extract(kOwnerOption);
   if ((named && named.mapped() != owner) || std::erase(request.unset, kOwnerOption) > 0)
-    return Error{"permission denied: the owner of a job cannot be changed; submit a new job from its savepoint", sqlstate::kInsufficientPrivilege};
+    return Error{"permission denied: the owner of a job cannot be changed; submit a new job from its savepoint",
+                 sqlstate::kInsufficientPrivilege};
   if (const auto valid = with_owner(request.options, principal); !valid) return valid.error();
   for (const auto& [sink, stream] : request.attach) {
     if (owner.empty() || sink.starts_with("tcp://")) continue;

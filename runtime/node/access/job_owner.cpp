@@ -67,7 +67,8 @@ Result<std::map<std::string, std::string>> with_owner(std::map<std::string, std:
 Result<void> check_owner(const Principal& principal, const std::string& owner, const std::string& object) {
   if (principal.owns(owner)) return {};
   return Error{"permission denied: " + object + " belongs to " + (owner.empty() ? "the administrators" : "'" + owner + "'") + ", not to '" +
-               principal.name + "'", sqlstate::kInsufficientPrivilege};
+                   principal.name + "'",
+               sqlstate::kInsufficientPrivilege};
 }
 
 std::string owner_of_bundle(std::string_view bytes) {
@@ -87,7 +88,8 @@ std::string owner_of_bundle_file(const std::filesystem::path& file) {
 Result<std::string> owned_bundle(std::string bytes, const std::string& owner) {
   if (owner.empty()) return bytes;
   if (const auto script = script_bundle_of(bytes); !script || !script->python.empty())
-    return Error{"permission denied: the jobs of developers must be SQL scripts; C++ and Python jobs require the role admin", sqlstate::kInsufficientPrivilege};
+    return Error{"permission denied: the jobs of developers must be SQL scripts; C++ and Python jobs require the role admin",
+                 sqlstate::kInsufficientPrivilege};
   bytes.insert(bytes.find('\n'), std::string(kOwnerField) + owner);
   return bytes;
 }

@@ -41,7 +41,8 @@ struct Principal {
   Result<void> require(AccessRole needed, std::string_view action) const {
     if (role >= needed) return {};
     return Error{"permission denied: " + std::string(action) + " requires the role " + role_name(needed) + ", but the token '" + name +
-                 "' has the role " + role_name(role), sqlstate::kInsufficientPrivilege};
+                     "' has the role " + role_name(role),
+                 sqlstate::kInsufficientPrivilege};
   }
 };
 

@@ -81,7 +81,8 @@ const JobRecord* find_job(const JobsCall& asked);
 
 /// A conflict always has details, even if they are empty. That tells it from that of an older leader.
 inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, const Error& error) {
-  call->answer(status, api::to_json(api::ErrorInfo{error.message, {}, status == http::kConflict ? *error.details : details_if_any(error.details)}));
+  call->answer(status,
+               api::to_json(api::ErrorInfo{error.message, {}, status == http::kConflict ? *error.details : details_if_any(error.details)}));
 }
 
 inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, std::string why) {

@@ -268,7 +268,8 @@ class WorkerProcesses::Thread {
     const std::string& said = worker.lines.last_words();
     const std::string how = for_a_reason ? "killed by its node: " + worker.why : describe(status) + (said.empty() ? "" : ": " + said);
     if (!as_told || for_a_reason) note_end(worker, how);
-    options_.ended({worker.job, worker.attempt, how, std::move(lines), is_crash(status) ? Cause::Itself : Cause::Outside, worker.lines.end_code()});
+    options_.ended(
+        {worker.job, worker.attempt, how, std::move(lines), is_crash(status) ? Cause::Itself : Cause::Outside, worker.lines.end_code()});
   }
 
   /// Not more than a piece, since others write too.

@@ -68,7 +68,9 @@ ScriptCode::ScriptCode(const std::string& archive) : reads_files_(false) {
 }
 
 std::shared_ptr<rows::PythonHost> ScriptCode::host(const sql::CodeEnvironment& environment) {
-  if (confinement() != nullptr) throw PermanentFailure("permission denied: a function that is not written in SQL requires the role admin", sqlstate::kInsufficientPrivilege);
+  if (confinement() != nullptr)
+    throw PermanentFailure("permission denied: a function that is not written in SQL requires the role admin",
+                           sqlstate::kInsufficientPrivilege);
   const std::scoped_lock lock(mutex_);
   std::shared_ptr<rows::PythonHost>& host = hosts_[environment];
   if (host) return host;

@@ -117,7 +117,8 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
   } catch (const sql::SqlError& error) {
     const std::string_view whole = error.what();  // location() is dangling here, since the query's text is gone
     const std::string line(whole.substr(0, whole.find('\n')));
-    if (error.is(error_codes::kViewUnavailable) || error.is(error_codes::kJobIdle)) return {{}, {.error = line, .details = {.code = error.details()->code}, .may_succeed_later = true}};
+    if (error.is(error_codes::kViewUnavailable) || error.is(error_codes::kJobIdle))
+      return {{}, {.error = line, .details = {.code = error.details()->code}, .may_succeed_later = true}};
     if (!order.survey.is_partial || !error.is(error_codes::kUnknownRelation)) return failed(line, error.details());
     return {{}, {.error = line + "; a node or task that may hold it does not respond, so try again", .may_succeed_later = true}};
   } catch (const Failure& failure) {

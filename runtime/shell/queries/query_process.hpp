@@ -69,8 +69,7 @@ struct QueryReport {
   std::optional<sql::DirectPlan> direct = {};
   sql::PostgresReport postgres = {};
 };
-WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, details, may_succeed_later, has_more, is_live, is_constant, direct,
-                 postgres);
+WEIR_LAZY_RECORD(QueryReport, columns, views, notices, error, details, may_succeed_later, has_more, is_live, is_constant, direct, postgres);
 
 /// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.
 class QueryProcess {

@@ -27,9 +27,8 @@ void throw_if_failed(const QueryReport& report) {
 
 /// The planner does not know the views of stopped jobs, although the catalog lists them.
 void add_stopped_view_hint(QueryReport& report, const std::vector<CatalogObject>& stopped) {
-  const auto view = std::ranges::find_if(stopped, [name = ascii::lowercase(report.details.subject)](const CatalogObject& one) {
-    return ascii::lowercase(one.name) == name;
-  });
+  const auto view = std::ranges::find_if(
+      stopped, [name = ascii::lowercase(report.details.subject)](const CatalogObject& one) { return ascii::lowercase(one.name) == name; });
   if (view == stopped.end()) return;
   report.error += "; the job of " + view->label() + " is not running, and 'weir start " + std::to_string(view->job) + "' resumes it";
 }
@@ -177,7 +176,8 @@ QueryRows QueryRunner::answer_in_process(Query& query, const ViewSurvey& survey)
   SurveyPtr pinned = query.order.paged ? views_.pin(survey) : nullptr;
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(query.order, asker_for(survey), [&] { query.limits.check(); });
-  if (!outcome.report.has_more && outcome.report.details.sqlstate != sqlstate::kOutOfMemory.code) give_back(std::exchange(process, nullptr));
+  if (!outcome.report.has_more && outcome.report.details.sqlstate != sqlstate::kOutOfMemory.code)
+    give_back(std::exchange(process, nullptr));
   if (entries_ != nullptr && error_codes::kUnknownRelation == outcome.report.details.code)
     add_stopped_view_hint(outcome.report, views_.directory().stopped_views(survey));
   throw_if_failed(outcome.report);

@@ -72,7 +72,8 @@ FoundView Subscription::find_view() {
   for (const std::string& schema : order_.search_path) {
     const std::optional<FoundView> found = survey_->find(schema, order_.view);
     if (!found) continue;
-    if (found->job.has_failed) throw ViewUnavailable(found->job.title() + " has failed, so its views do not change until it is resumed", error_codes::kJobFailed);
+    if (found->job.has_failed)
+      throw ViewUnavailable(found->job.title() + " has failed, so its views do not change until it is resumed", error_codes::kJobFailed);
     if (!found->view.refusal.empty()) throw ViewUnavailable(found->view.refusal, ErrorCode{found->view.refusal_code});
     if (!found->view.takes_requests())
       throw ViewUnavailable(found->job.title() + " runs on a release before 0.18, which has no subscriptions");
@@ -82,7 +83,8 @@ FoundView Subscription::find_view() {
   }
   if (survey_->is_partial) throw ViewUnavailable("a node that may hold " + order_.view + " does not respond" + kTryAgain);
   if (fields_.empty())
-    throw SqlFailure(sqlstate::kUndefinedTable, "there is no table or view '" + order_.view + "'; SUBSCRIBE needs a materialized view", ErrorDetails{.code = error_codes::kUnknownRelation, .subject = order_.view});
+    throw SqlFailure(sqlstate::kUndefinedTable, "there is no table or view '" + order_.view + "'; SUBSCRIBE needs a materialized view",
+                     ErrorDetails{.code = error_codes::kUnknownRelation, .subject = order_.view});
   throw QueryEnded("the view " + order_.view + " was dropped, or its job has ended", QueryError::Fault::Gone);
 }
 

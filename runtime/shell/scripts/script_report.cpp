@@ -56,7 +56,8 @@ class ScriptReporter {
       if (use_ == ScriptUse::Pack) report_.files = code->archive();
       if (errors.empty()) run_ddl();
     } catch (const sql::ScriptErrors& refused) {
-      for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.emplace_back(located(error.message, error.begin, error.end)).details = details_if_any(error.details);
+      for (const sql::ScriptErrors::Entry& error : refused.entries())
+        errors.emplace_back(located(error.message, error.begin, error.end)).details = details_if_any(error.details);
     } catch (const std::bad_alloc&) {
       errors.push_back({"planning the script exceeded the memory limit of 1 GiB"});
     } catch (...) {

@@ -133,7 +133,8 @@ Result<api::ScriptInfo, QueryError> ScriptServer::drop_slots(const api::ScriptRe
 Result<std::string, QueryError> ScriptServer::masked(const std::string& script) {
   const auto report = plan(*completed({script}), ScriptUse::Mask);
   if (!report) return report.error();
-  if (!report->info.errors.empty()) return QueryError{{report->info.errors.front().message, report->info.errors.front().details.value_or(ErrorDetails())}};
+  if (!report->info.errors.empty())
+    return QueryError{{report->info.errors.front().message, report->info.errors.front().details.value_or(ErrorDetails())}};
   return report->info.printed;
 }
 

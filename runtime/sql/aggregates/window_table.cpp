@@ -129,8 +129,10 @@ RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Blo
   shape.time = value.is_column() ? input.relation->columns()[value.index()].time : TimeKind::None;
   const Windowing windowing = bind_windowing(shape, value, input, binder, time.location);
   if (shape.time == TimeKind::Processing && !input.relation->properties().append_only()) {
-    throw SqlError(time.location, "a window table function over processing time needs append-only input, but this input is updating (" +
-                                      input.relation->properties().update_cause + "); use a group window, such as GROUP BY TUMBLE(...)", error_codes::kUpdatingInput);
+    throw SqlError(time.location,
+                   "a window table function over processing time needs append-only input, but this input is updating (" +
+                       input.relation->properties().update_cause + "); use a group window, such as GROUP BY TUMBLE(...)",
+                   error_codes::kUpdatingInput);
   }
 
   ColumnList shown = first_columns(width);

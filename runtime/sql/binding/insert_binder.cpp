@@ -81,7 +81,8 @@ class InsertBinder {
     if (found == declared_.end() && std::ranges::count_if(declared_, is_alike) == 1) found = std::ranges::find_if(declared_, is_alike);
     if (found != declared_.end()) return static_cast<std::uint32_t>(found - declared_.begin());
     const std::vector<std::string> names = mapped(declared_, &rows::Field::name);
-    throw SqlError(sqlstate::kUndefinedColumn, name.location, name_ + " has no column '" + name.text + "' that can be written" + did_you_mean(name.text, names));
+    throw SqlError(sqlstate::kUndefinedColumn, name.location,
+                   name_ + " has no column '" + name.text + "' that can be written" + did_you_mean(name.text, names));
   }
 
   void bind_partition() {
@@ -171,7 +172,8 @@ class InsertBinder {
 void bind_overwrite(const syntax::Statement& insert, const Relation& rows, WrittenTable& table) {
   const rows::ConnectedTable& connected = table.table.connected;
   if (!table.writing.can_overwrite)
-    throw SqlError(sqlstate::kFeatureNotSupported, insert.location, "the connector '" + connected.connector() + "' does not support INSERT OVERWRITE; use INSERT INTO");
+    throw SqlError(sqlstate::kFeatureNotSupported, insert.location,
+                   "the connector '" + connected.connector() + "' does not support INSERT OVERWRITE; use INSERT INTO");
   table.overwrites = table.writing.only_final = true;
   if (insert.partition.size() < connected.spec().partition_keys.size()) return;
   for (const std::uint32_t key : connected.spec().partition_keys) {

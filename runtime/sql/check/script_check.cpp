@@ -113,7 +113,8 @@ class ScriptCheck {
     if (!error.details()->hint.empty()) return error.details()->hint;
     if (error.is(error_codes::kCatalogUnreadable))
       return "the statements that use its tables are checked only in part; check again where its server is reachable";
-    if (error.is(error_codes::kUnknownRelation)) return "if another file defines it, check both together: cat init.sql job.sql | weir sql --check -";
+    if (error.is(error_codes::kUnknownRelation))
+      return "if another file defines it, check both together: cat init.sql job.sql | weir sql --check -";
     return error.state() == sqlstate::kFeatureNotSupported ? R"(see the manual's page "Flink SQL compatibility")" : "";
   }
 

@@ -17,7 +17,8 @@ class MatchBinder {
   MatchBinder(QueryBinder& binder, const syntax::Match& match, Block input) : binder_(binder), match_(match), input_(std::move(input)) {}
 
   RelationPtr bind() && {
-    if (match_.all_rows) throw SqlError(sqlstate::kFeatureNotSupported, match_.location, "Weir does not support ALL ROWS PER MATCH; use ONE ROW PER MATCH");
+    if (match_.all_rows)
+      throw SqlError(sqlstate::kFeatureNotSupported, match_.location, "Weir does not support ALL ROWS PER MATCH; use ONE ROW PER MATCH");
     input_.relation->require_append_only("MATCH_RECOGNIZE", match_.location);
     bind_partitions();
     bind_pattern();

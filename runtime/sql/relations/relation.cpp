@@ -55,7 +55,8 @@ Expressions Relation::all_columns() const { return rows::all_columns(fields()); 
 
 void Relation::require_append_only(const std::string& reader, const Location& location) const {
   if (properties_.append_only()) return;
-  throw SqlError(location, reader + " needs append-only input, but this input is updating (" + properties_.update_cause + ")", error_codes::kUpdatingInput);
+  throw SqlError(location, reader + " needs append-only input, but this input is updating (" + properties_.update_cause + ")",
+                 error_codes::kUpdatingInput);
 }
 
 std::string Relation::text_of(const ColumnList& columns) const {

@@ -87,8 +87,10 @@ void Sink::check_changes() const {
   if (known.append_only()) return;
   if (table_->writing.only_final) {
     if (known.bounded) return;
-    throw SqlError(location(), name() + " takes only the final rows of bounded input, but the query is updating (" + known.update_cause +
-                                   ") and its input is unbounded", error_codes::kUpdatingInput);
+    throw SqlError(location(),
+                   name() + " takes only the final rows of bounded input, but the query is updating (" + known.update_cause +
+                       ") and its input is unbounded",
+                   error_codes::kUpdatingInput);
   }
   if (table_->writing.takes != rows::RowChanges::Appends || table_->writing.takes_any) return;
   const std::string& connector = table_->table.connected.connector();
@@ -97,8 +99,10 @@ void Sink::check_changes() const {
   const std::string remedy = has_upserts            ? "declare a PRIMARY KEY"
                              : connector == "delta" ? "append its changes with TO_CHANGELOG"
                                                     : "set 'format' = 'debezium-json'";
-  throw SqlError(location(), name() + " is append-only, but the query is updating (" + known.update_cause + "): group by a window, or " +
-                                 remedy + ", or set 'changes' = 'final' to write the final rows of bounded input", error_codes::kUpdatingInput);
+  throw SqlError(location(),
+                 name() + " is append-only, but the query is updating (" + known.update_cause + "): group by a window, or " + remedy +
+                     ", or set 'changes' = 'final' to write the final rows of bounded input",
+                 error_codes::kUpdatingInput);
 }
 
 RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) const {

@@ -55,7 +55,8 @@ void require_function(const syntax::Expr& call, const ExpressionContext& context
   if (is_aggregate_or_window_function(call.text) || is_among_names(call.text, kClauseFunctionNames)) return;
   std::vector<std::string> names = rows::function_names();
   std::erase_if(names, is_inner_function);
-  const std::string remark(remark_on_lacking(call.text));  const std::string advice = remark.empty() ? did_you_mean(call.text, names) : remark;
+  const std::string remark(remark_on_lacking(call.text));
+  const std::string advice = remark.empty() ? did_you_mean(call.text, names) : remark;
   const char* const hint = "define it with CREATE FUNCTION, in SQL, Java or Python; SHOW FUNCTIONS lists the built-in functions";
   throw SqlError(sqlstate::kUndefinedFunction, location_of(call.path), "Weir has no function " + text_of(call.path) + advice,
                  ErrorDetails{.hint = advice.empty() ? hint : ""});

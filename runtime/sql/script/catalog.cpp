@@ -106,7 +106,8 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   const bool is_metadata = name.find('$') != std::string::npos && std::ranges::count(names, name.substr(0, name.rfind('$'))) > 0;
   throw SqlError(
       sqlstate::kUndefinedTable, path.back().location,
-      "there is no table or view '" + name + "'" + (is_metadata ? "; Weir does not support metadata tables" : did_you_mean(name, names)), ErrorDetails{.code = error_codes::kUnknownRelation, .subject = name});
+      "there is no table or view '" + name + "'" + (is_metadata ? "; Weir does not support metadata tables" : did_you_mean(name, names)),
+      ErrorDetails{.code = error_codes::kUnknownRelation, .subject = name});
 }
 
 CatalogEntryPtr Catalog::find_stored_table(const syntax::Path& path, const Database& from) const {
@@ -151,7 +152,8 @@ CatalogEntryPtr Catalog::model(const syntax::Path& path, const Database& from) c
   for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
     if (entry->kind == CatalogEntry::Kind::Model) names.push_back(entry->name.text);
   }
-  throw SqlError(sqlstate::kUndefinedObject, path.back().location, "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+  throw SqlError(sqlstate::kUndefinedObject, path.back().location,
+                 "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
 void Catalog::add(CatalogEntryPtr entry) {

@@ -44,7 +44,8 @@ CatalogEntryPtr entry_named_by(const syntax::Statement& statement, const Catalog
 void require_kind(const CatalogEntry& entry, const syntax::Statement& statement) {
   const std::string wanted = noun_of(entry_kind_of(statement));
   if (noun_of(entry.kind) == wanted) return;
-  throw SqlError(sqlstate::kWrongObjectType, statement.name.back().location, "'" + entry.name.text + "' is a " + noun_of(entry.kind) + ", not a " + wanted);
+  throw SqlError(sqlstate::kWrongObjectType, statement.name.back().location,
+                 "'" + entry.name.text + "' is a " + noun_of(entry.kind) + ", not a " + wanted);
 }
 
 void refuse_if_external(const Catalog& catalog, const std::string& name, const syntax::Statement& statement, const std::string& remedy) {
@@ -123,7 +124,8 @@ CatalogEntry entry_as_written(const syntax::Statement& create) {
 CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings) {
   using Kind = syntax::Statement::Kind;
   if (statement.kind == Kind::CreateFunction && !statement.body && confinement() != nullptr)
-    throw SqlError(sqlstate::kInsufficientPrivilege, statement.location, "permission denied: a function that is not written in SQL requires the role admin");
+    throw SqlError(sqlstate::kInsufficientPrivilege, statement.location,
+                   "permission denied: a function that is not written in SQL requires the role admin");
   const bool of_entry = statement.object != DefinedObject::Database && statement.object != DefinedObject::Catalog;
   switch (statement.kind) {
     case Kind::CreateTable:
@@ -193,10 +195,12 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
     refuse_if_external(catalog_, entry.database.catalog, create, "write CREATE TEMPORARY TABLE, or create the table on the server");
   const CatalogEntryPtr existing = same_as(entry);
   if (existing && create.if_exists) return nullptr;
-  if (!existing && create.must_replace) throw SqlError(sqlstate::kUndefinedTable, entry.name.location, "there is no table '" + entry.name.text + "' to replace");
+  if (!existing && create.must_replace)
+    throw SqlError(sqlstate::kUndefinedTable, entry.name.location, "there is no table '" + entry.name.text + "' to replace");
   if (existing && !create.or_replace) {
-    throw SqlError(sqlstate::kDuplicateTable, entry.name.location, "there is already a " + noun_of(existing->kind) + " '" + existing->name.text + "' (" +
-                                            existing->name.location.where() + ")");
+    throw SqlError(
+        sqlstate::kDuplicateTable, entry.name.location,
+        "there is already a " + noun_of(existing->kind) + " '" + existing->name.text + "' (" + existing->name.location.where() + ")");
   }
   if (existing) require_kind(*existing, create);
   if (create.query && entry.kind == EntryKind::Table) {
@@ -302,7 +306,8 @@ void CatalogEditor::create_catalog(const syntax::Statement& create) {
   }
   if (type->value.text != "generic_in_memory") {
     throw SqlError(sqlstate::kFeatureNotSupported, type->value.location,
-                   "Weir does not support catalogs of the type '" + type->value.text + "'; define their tables with CREATE TABLE", ErrorDetails{.hint = alternative_to_catalog(type->value.text)});
+                   "Weir does not support catalogs of the type '" + type->value.text + "'; define their tables with CREATE TABLE",
+                   ErrorDetails{.hint = alternative_to_catalog(type->value.text)});
   }
   for (const auto& [key, value] : options) {
     if (key.text == "default-database") database.name = value.text;

@@ -163,7 +163,8 @@ class ExpansionWalk {
 
   Extent of(const CatalogEntryPtr& entry, const Location& used_at) {
     if (const auto known = extents_.find(entry.get()); known != extents_.end()) return known->second;
-    if (!open_.insert(entry.get()).second) throw SqlError(sqlstate::kInvalidDefinition, used_at, "'" + entry->short_name() + "' is defined in terms of itself");
+    if (!open_.insert(entry.get()).second)
+      throw SqlError(sqlstate::kInvalidDefinition, used_at, "'" + entry->short_name() + "' is defined in terms of itself");
     if (open_.size() == 1) outermost_ = used_at;
     Named outer_named = std::exchange(named_, {});
     Database outer_database = std::exchange(database_, entry->written_in);

@@ -157,7 +157,8 @@ class DefinitionPlanner {
       return false;
     }
     if (old == nullptr) return true;
-    if (old->kind != wanted.kind) throw SqlError(sqlstate::kWrongObjectType, location, "'" + old->name + "' is a " + old->noun() + ", not a " + wanted.noun());
+    if (old->kind != wanted.kind)
+      throw SqlError(sqlstate::kWrongObjectType, location, "'" + old->name + "' is a " + old->noun() + ", not a " + wanted.noun());
     if (!old->is_of_script()) return true;
     throw SqlError(location,
                    old->label() + " belongs to the script of job " + std::to_string(old->job) + "; change it with 'weir upgrade'");
@@ -260,7 +261,8 @@ class DefinitionPlanner {
     for (const CatalogObject* view : views_mentioning(changed, objects_)) {
       const std::string problem = problem_of(*view, after);
       if (!problem.empty() && problem_of(*view, before).empty())
-        throw Failure(changed.label() + " is used by " + view->label() + ", which the change would break: " + problem, sqlstate::kDependentObjects);
+        throw Failure(changed.label() + " is used by " + view->label() + ", which the change would break: " + problem,
+                      sqlstate::kDependentObjects);
     }
   }
 

@@ -30,8 +30,9 @@ CatalogEntry table_of_remote_view(const CatalogObject& view, const Location& loc
 /// so it leaves the check to the node.
 void refuse_foreign_definition(const CatalogObject& object, const Location& used_at) {
   if (object.owner.empty() || (confinement() != nullptr && confinement()->owner == object.owner) || !NodeSocket::connect()) return;
-  throw SqlError(sqlstate::kInsufficientPrivilege, used_at, "permission denied: only the jobs of the developer '" + object.owner + "' can use " + object.label() +
-                              "; read a materialized view of it, or define it yourself");
+  throw SqlError(sqlstate::kInsufficientPrivilege, used_at,
+                 "permission denied: only the jobs of the developer '" + object.owner + "' can use " + object.label() +
+                     "; read a materialized view of it, or define it yourself");
 }
 
 }  // namespace
@@ -110,7 +111,8 @@ CatalogEntryPtr StoredCatalog::use(CatalogObject::Kind kind, const syntax::Name&
 CatalogEntry StoredCatalog::parse(const CatalogObject& object, const Location& used_at) {
   if (object.definition.empty() && user_ == User::Query)
     throw SqlError(used_at, "only a job can use " + object.label() + "; create a materialized view with it, and query that view");
-  if (object.definition.empty()) throw SqlError(sqlstate::kInsufficientPrivilege, used_at, "permission denied: " + object.label() + " uses a secret of another owner");
+  if (object.definition.empty())
+    throw SqlError(sqlstate::kInsufficientPrivilege, used_at, "permission denied: " + object.label() + " uses a secret of another owner");
   if (user_ == User::Script) refuse_foreign_definition(object, used_at);
   ScriptText& text = texts_.emplace_back(std::string(kStoredTextPrefix) + object.noun() + " " + object.name + ">", object.definition);
   const ParsedScript parsed = parse_script(text, no_placeholder);
@@ -134,7 +136,8 @@ void StoredCatalog::scan(ScriptText& text, const Placeholders& placeholders) {
     if (i < 2 || token.kind != Token::Kind::Text || tokens[i - 1].text != "=" || !tokens[i - 2].text.ends_with(kSecretOptionSuffix))
       continue;
     const CatalogObject* secret = object(CatalogObject::Kind::Secret, token.text);
-    if (secret == nullptr) throw SqlError(sqlstate::kUndefinedObject, token.location, "there is no secret '" + token.text + "' that you own; see SHOW SECRETS");
+    if (secret == nullptr)
+      throw SqlError(sqlstate::kUndefinedObject, token.location, "there is no secret '" + token.text + "' that you own; see SHOW SECRETS");
     record(*secret, token.location);
   }
 }

@@ -96,7 +96,8 @@ void parse_create_table(TokenCursor& cursor, Statement& statement) {
   if (cursor.at("(") && cursor.at_name(1) && (cursor.at(",", 2) || cursor.at(")", 2))) statement.columns = cursor.names("a column name");
   else if (cursor.accept("(")) parse_table_elements(cursor, table);
   table.comment = parse_comment(cursor);
-  if (cursor.at("DISTRIBUTED")) cursor.refuse("DISTRIBUTED BY and DISTRIBUTED INTO: none of its connectors has buckets", "remove the clause");
+  if (cursor.at("DISTRIBUTED"))
+    cursor.refuse("DISTRIBUTED BY and DISTRIBUTED INTO: none of its connectors has buckets", "remove the clause");
   if (cursor.begin("PARTITIONED BY")) parse_partitions(cursor, table);
   if (cursor.accept("WITH")) std::ranges::copy(parse_options(cursor), std::back_inserter(table.options));
   if (cursor.accept("LIKE")) parse_like(cursor, statement);

@@ -66,7 +66,8 @@ class ScriptText {
 /// message begins in lower case and has no full stop.
 class SqlError : public SqlFailure {
  public:
-  SqlError(const Location& location, const std::string& message, const SharedErrorDetails& details = {}) : SqlError(sqlstate_or(details, sqlstate::kInvalidStatement), location, message, details) {}
+  SqlError(const Location& location, const std::string& message, const SharedErrorDetails& details = {})
+      : SqlError(sqlstate_or(details, sqlstate::kInvalidStatement), location, message, details) {}
   SqlError(SqlState state, const Location& location, const std::string& message, const SharedErrorDetails& details = {});
   const Location& location() const { return location_; }
   const std::string& message() const { return message_; }

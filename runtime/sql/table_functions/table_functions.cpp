@@ -28,8 +28,8 @@ TableFunctionBinder find_table_function(const syntax::From& from, const Expressi
     std::vector<std::string> names = {"TUMBLE", "HOP", "CUMULATE", "SESSION"};
     for (const TableFunctionBinder& function : functions) names.emplace_back(function.name);
     const std::string guess = did_you_mean(from.call.text, names);
-    throw SqlError(sqlstate::kUndefinedFunction, from.location,
-                   "Weir has no table function " + from.call.text + guess, ErrorDetails{.hint = guess.empty() ? "write it with the Python API" : ""});
+    throw SqlError(sqlstate::kUndefinedFunction, from.location, "Weir has no table function " + from.call.text + guess,
+                   ErrorDetails{.hint = guess.empty() ? "write it with the Python API" : ""});
   }
   return *found;
 }

@@ -22,7 +22,8 @@ void require_vector(const rows::DataType& type, const Location& location) {
 const Scan& searched_scan(const FunctionCall& call) {
   const Scan* scan = scan_of_table(call.input());
   if (scan == nullptr || !scan->table().reading.has_vector_search)
-    throw SqlError(sqlstate::kFeatureNotSupported, call.location(), "this table does not support VECTOR_SEARCH; use a 'jdbc' table of PostgreSQL with pgvector");
+    throw SqlError(sqlstate::kFeatureNotSupported, call.location(),
+                   "this table does not support VECTOR_SEARCH; use a 'jdbc' table of PostgreSQL with pgvector");
   if (!calc_of_table(call.input()).condition.is_true() || !call.keys().empty())
     throw SqlError(call.location(), "the table of VECTOR_SEARCH cannot have WHERE or PARTITION BY; search a view in the database instead");
   return *scan;

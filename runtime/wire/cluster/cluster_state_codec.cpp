@@ -111,15 +111,16 @@ void write(const JobOutcome& ours, schema::Outcome::Builder stored) {
   stored.setRestoredFrom(ours.restored_from);
   stored.setEndedWith(ours.ended_with);
   if (ours.state == JobOutcome::State::Failed) {
- const std::string details = wire::encode<ErrorDetails>(*ours.details);
- stored.setDetails({reinterpret_cast<const capnp::byte*>(details.data()), details.size()});
-}
+    const std::string details = wire::encode<ErrorDetails>(*ours.details);
+    stored.setDetails({reinterpret_cast<const capnp::byte*>(details.data()), details.size()});
+  }
 }
 
 JobOutcome read(schema::Outcome::Reader stored) {
-  JobOutcome outcome{enumerator(stored.getState(), JobOutcome::State::Failed, "outcome"), text(stored.getMessage()), stored.getRestoredFrom(),
-          stored.getEndedWith()};
-  if (stored.hasDetails()) outcome.details = wire::decode<ErrorDetails>(std::string(stored.getDetails().begin(), stored.getDetails().end())).or_throw();
+  JobOutcome outcome{enumerator(stored.getState(), JobOutcome::State::Failed, "outcome"), text(stored.getMessage()),
+                     stored.getRestoredFrom(), stored.getEndedWith()};
+  if (stored.hasDetails())
+    outcome.details = wire::decode<ErrorDetails>(std::string(stored.getDetails().begin(), stored.getDetails().end())).or_throw();
   else if (outcome.state == JobOutcome::State::Failed) outcome.details = legacy_failure_details(outcome.message);
   return outcome;
 }

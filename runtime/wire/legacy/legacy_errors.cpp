@@ -15,16 +15,11 @@ struct LegacyPhrase {
 };
 
 constexpr LegacyPhrase kLegacyFailureCodes[] = {
-    {"std::bad_alloc", error_codes::kOutOfMemory.name},
-    {"Cannot allocate memory", error_codes::kOutOfMemory.name},
-    {"--worker-memory)", error_codes::kOutOfMemory.name},
-    {"(memory was nearly used up)", error_codes::kOutOfMemory.name},
-    {" is full: it may hold", error_codes::kStoreFull.name},
-    {"the disk is full", error_codes::kDiskFull.name},
-    {"No space left on device", error_codes::kDiskFull.name},
-    {"Disk quota exceeded", error_codes::kDiskFull.name},
-    {"File too large", error_codes::kDiskFull.name},
-    {" has not returned for ", error_codes::kHang.name},
+    {"std::bad_alloc", error_codes::kOutOfMemory.name},       {"Cannot allocate memory", error_codes::kOutOfMemory.name},
+    {"--worker-memory)", error_codes::kOutOfMemory.name},     {"(memory was nearly used up)", error_codes::kOutOfMemory.name},
+    {" is full: it may hold", error_codes::kStoreFull.name},  {"the disk is full", error_codes::kDiskFull.name},
+    {"No space left on device", error_codes::kDiskFull.name}, {"Disk quota exceeded", error_codes::kDiskFull.name},
+    {"File too large", error_codes::kDiskFull.name},          {" has not returned for ", error_codes::kHang.name},
 };
 
 constexpr LegacyPhrase kLegacyRefusalStates[] = {

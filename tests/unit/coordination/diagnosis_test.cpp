@@ -156,7 +156,7 @@ TEST_CASE("a task that one call holds for ever is stuck") {
   CHECK(job.monitor.against_scaling() == "'score' makes no progress");
   job.seen.status = "failed";
   job.seen.message = "a worker ended: enrich -> score (1/2) has not returned for 30000 ms: it is looping or blocked";
-    job.seen.details = error_codes::kHang;
+  job.seen.details = error_codes::kHang;
   CHECK(job.run(1).sentence == "failed: 'score' blocks for longer than the hang timeout");
 }
 
@@ -730,7 +730,8 @@ TEST_CASE("of several causes the worst is the sentence, and the others are facts
   Windowed job;
   job.late_per_s = 30;
   job.slow("enrich", 0.01);
-  job.seen.checkpoints = {.interval = 10s, .failure = "No space left on device", .failure_node = "a", .failure_details = error_codes::kDiskFull};
+  job.seen.checkpoints = {
+      .interval = 10s, .failure = "No space left on device", .failure_node = "a", .failure_details = error_codes::kDiskFull};
   const api::HealthInfo& health = job.run(30);
   CHECK(health.cause == "full_disk");
   REQUIRE(health.facts.size() >= 2);

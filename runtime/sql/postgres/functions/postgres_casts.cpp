@@ -30,7 +30,8 @@ Expression object_named(const Expression& name, const DataType& type, const Expr
   Expression object = expand("to_" + postgres_type_text(postgres_oid(type)) + "(a)", {name}, context);
   if (!constant || !object.is_null()) return object;
   if (postgres_oid(type) == oids::kRegclass)
-    throw CallError(sqlstate::kUndefinedTable, "there is no table or view '" + std::string(*constant) + "'", {}, ErrorDetails{.code = error_codes::kUnknownRelation, .subject = std::string(*constant)});
+    throw CallError(sqlstate::kUndefinedTable, "there is no table or view '" + std::string(*constant) + "'", {},
+                    ErrorDetails{.code = error_codes::kUnknownRelation, .subject = std::string(*constant)});
   throw CallError(sqlstate::kUndefinedObject, "there is no object '" + std::string(*constant) + "'");
 }
 
