@@ -27,6 +27,9 @@ NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, 
     for (int number = 2; taken.contains(name); ++number) name = verb + "-" + std::to_string(number);
   }
   graph.nodes.push_back({std::move(name), kind, options.parallelism, options.fuse == Fuse::Yes, std::move(make)});
+  const std::unordered_set<std::string_view> record_by_record{"map",        "flat_map", "filter",         "merge",  "split",  "iterate",
+                                                              "event_time", "async",    "async_blocking", "lookup", "predict"};
+  graph.nodes.back().accumulates = !record_by_record.contains(verb);
   return static_cast<NodeId>(graph.nodes.size() - 1);
 }
 
@@ -44,9 +47,6 @@ std::set<NodeId> detail::reachable(const JobGraph& graph, NodeId start, Directio
 
 void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::uint32_t input) {
   const bool copies = from.routing().kind == Routing::Kind::Broadcast;
-  // A function's state is not known before it is opened, but only these routings bring together the records that share some.
-  if (copies || from.routing().kind == Routing::Kind::Key || from.routing().kind == Routing::Kind::Global)
-    from.graph().nodes[node].accumulates = true;
   from.graph().edges.push_back(
       {from.node(), from.port(), node, input, from.routing(), &type, copies ? InputChannel::Kind::Copies : InputChannel::Kind::Ordinary});
 }

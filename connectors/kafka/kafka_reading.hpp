@@ -48,13 +48,15 @@ class KafkaStart {
 /// Where a job stops reading a topic. Now: at the end offsets at the time when the job starts, or restarts after a failure.
 enum class KafkaEnd : std::uint8_t { Never, Now };
 
-/// Whether a source with a group commits its offsets to it.
-enum class KafkaCommit : std::uint8_t { AtCheckpoints, Never };
+/// Whether a source with a group commits its offsets to it. DespiteTemporaryState also commits those of rows that are only in the
+/// windows or joins of a job without a state directory.
+enum class KafkaCommit : std::uint8_t { AtCheckpoints, Never, DespiteTemporaryState };
 
 /// For the graph node of a source.
 inline Acknowledges acknowledges_of(const std::string& group, KafkaCommit commit, const KafkaStart& start) {
   if (group.empty() || commit == KafkaCommit::Never) return Acknowledges::Never;
-  return start.kind() == KafkaStart::Kind::Committed ? Acknowledges::IfCheckpointed : Acknowledges::Progress;
+  return start.kind() == KafkaStart::Kind::Committed && commit == KafkaCommit::AtCheckpoints ? Acknowledges::IfCheckpointed
+                                                                                             : Acknowledges::Progress;
 }
 
 /// Where a partition begins for which the group has committed nothing.

@@ -71,7 +71,7 @@ void TopicReader::begin(OperatorContext& context, std::vector<std::string> known
                                .problem = found ? "" : found.error().message,
                                .shows_lag = !reading_.bounded()};
   watch_ = std::make_unique<kafka::TopicWatch>(std::move(watching), fetcher_, context);
-  if (!reading_.group.empty() && reading_.commit == KafkaCommit::AtCheckpoints)
+  if (!reading_.group.empty() && reading_.commit != KafkaCommit::Never)
     group_ = std::make_unique<kafka::GroupOffsets>(reading_.cluster, *watch_, reading_.group, context.name());
 }
 

@@ -405,7 +405,6 @@ AsyncStream<T, Out> Stream<T>::async_step(const std::string& verb, const std::st
   const auto results = step<Out>(verb, named(verb, name, {.parallelism = options.parallelism, .fuse = options.fuse}), std::move(make));
   graph().nodes[results.node()].starts_task = true;
   graph().nodes[results.node()].holds_records = true;
-  graph().nodes[results.node()].accumulates = false;
   return {results, Stream<T>(graph(), results.node(), 1)};
 }
 

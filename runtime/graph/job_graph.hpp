@@ -93,7 +93,7 @@ struct GraphNode {
   bool holds_records = false;       // its state has input records that wait for their results; see split_order.hpp
 
   Acknowledges acknowledges = Acknowledges::Never;  // of a source
-  bool accumulates = false;                         // of an operator: later results depend on the input in its state
+  bool accumulates = false;                         // of an operator: it keeps its input for later results, if that is grouped
 
   std::shared_ptr<const KeyedSink> keyed = {};  // see keyed_sinks.hpp; shared by the copies of the graph
 };

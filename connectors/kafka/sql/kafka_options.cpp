@@ -117,6 +117,7 @@ KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
   constexpr Duration kNeverAgain = std::chrono::days(3650);
   KafkaReading reading = topics_or_pattern_of(options);
   reading.group = options.text(property("group.id")).value_or("");
+  if (options.enabled("scan.commit-despite-temporary-state")) reading.commit = KafkaCommit::DespiteTemporaryState;
   if (!options.enabled(property("commit.offsets.on.checkpoint"))) reading.commit = KafkaCommit::Never;
   constexpr const char* kDiscovery = "scan.topic-partition-discovery.interval";
   const auto discovery_ms = options.integer(property("partition.discovery.interval.ms"));

@@ -23,6 +23,9 @@ std::string names_of_columns(const RowStream& stream, const ColumnList& columns)
   return weir::joined(mapped(columns, [&](std::uint32_t column) { return stream.type->fields()[column].name; }), ", ");
 }
 
+/// Whether the name comes from state_name(), and is no bare verb.
+bool is_name_of_state(const std::string& name) { return name.find('/') != std::string::npos; }
+
 /// The state of these relations only converts one form of changes into another. Each input row has its result at once.
 bool only_converts_changes(const Relation* relation) {
   return dynamic_cast<const Scan*>(relation) != nullptr || dynamic_cast<const Calc*>(relation) != nullptr ||
@@ -68,7 +71,7 @@ RowStream GraphBuilder::stream_of(const Relation& relation) {
 
 RowStream GraphBuilder::add(NewOperator spec) {
   GraphNode node;
-  node.name = spec.name.find('/') == std::string::npos ? state_name(spec.name) : spec.name;
+  node.name = is_name_of_state(spec.name) ? spec.name : state_name(spec.name);
   for (const RowInput& input : spec.inputs) {
     if (!input.part_of_keys.empty()) node.name += ", dealt by key " + identity_of(input.part_of_keys);
   }
@@ -78,14 +81,14 @@ RowStream GraphBuilder::add(NewOperator spec) {
   const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Hash, &RowInput::kind) > 0;
   // A checkpoint waits for the rows in lookups and calls, and a final LIMIT tells its source how far to acknowledge.
   const bool is_gathered = keyed || std::ranges::count(spec.inputs, RowInput::Kind::OneTask, &RowInput::kind) > 0;
-  node.accumulates = spec.name.find('/') != std::string::npos && is_gathered && !spec.starts_task && building_ != nullptr &&
+  node.accumulates = is_name_of_state(spec.name) && is_gathered && !spec.starts_task && building_ != nullptr &&
                      !only_converts_changes(building_) && !limits().progress_of(*building_);
   if (keyed && in_one_task_.contains(building_)) {
     node.parallelism = 1;
     exchanges_[building_].emplace_back("single task");
   }
   RowStream stream = add(std::move(node), spec.inputs, std::move(spec.type));
-  if (spec.name.find('/') != std::string::npos) states_[building_].push_back(stream.node);
+  if (is_name_of_state(spec.name)) states_[building_].push_back(stream.node);
   // Each operator chain has its own key group assignment, and only a hash exchange follows it. So partitioning survives only inside a
   // chain.
   const bool fused = spec.inputs.size() == 1 && !spec.starts_task;
