@@ -46,7 +46,7 @@ def test_an_exception_shows_the_traceback_and_the_row():
     fails = numbers(9).map(lambda row: 1 / (row.x - 5), y=float)
     with pytest.raises(weir.JobFailed, match=r"(?s)at rows-\d+:6.*1 / \(row.x - 5\).*ZeroDivisionError.*x=5"):
         weir.run(fails.sink("out", weir.Table({"connector": "blackhole"})))
-    with pytest.raises(weir.JobFailed, match=r"(?s)near rows-.*x=5"):
+    with pytest.raises(weir.JobFailed, match=r"(?s)at rows-.*x=5.*shortly after"):
         fails.collect()
 
 

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from weir._wire import Part, Reader, encode, receive
 from weir.column_types import Columns, read_fields
-from weir.errors import PipelineError
+from weir.errors import PipelineError, _planning_error
 
 # Lets the engine find this interpreter and the model libraries even if the virtual environment is not activated.
 _PYTHON_ENVIRONMENT = {"WEIR_PYTHON": sys.executable} | ({"VIRTUAL_ENV": sys.prefix} if sys.prefix != sys.base_prefix else {})
@@ -56,7 +56,7 @@ def ask(request: list[Part]) -> Reader:
             raise PipelineError(f"the engine {binary()} exited with status {planner[0].wait()}; see its output for the cause") from None
         _planners[os.getpid()] = planner  # skipped after Ctrl-C, when a response may still be in flight
     if answer.text() != "ok":
-        raise PipelineError(answer.text())
+        raise _planning_error(answer.text(), code=answer.text(), sqlstate=answer.text(), hint=answer.text())
     return answer
 
 

@@ -148,7 +148,7 @@ class Query:
         try:
             running.Output("weir$result", Table({"connector": "python", "code": "none"}), self.columns, self._visible(), self._needs)
         except PipelineError as error:
-            if "updating" not in str(error):
+            if error.code != "updating_input":
                 raise
             return True
         return False
@@ -171,5 +171,5 @@ class Query:
         try:
             Query(f"SELECT {sql} FROM ({self._query})", self._needs)
         except PipelineError as error:
-            return "use || to concatenate" in str(error)
+            return error.code == "string_addition"
         return False

@@ -309,10 +309,11 @@ class Stream(Query):
         try:
             result = Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
         except PipelineError as error:
-            if "append-only" not in str(error):
+            if error.code != "updating_input":
                 raise
             otherwise = ", or pass deterministic=True" if step.kind == "flat map" else ""
-            raise PipelineError(f"{error}; call to_changelog() first to get the changes as rows{otherwise}") from None
+            error.args = (f"{error}; call to_changelog() first to get the changes as rows{otherwise}",)
+            raise
         return self._passes_time_to(result, lambda timed: timed._call(step, partitions))
 
 

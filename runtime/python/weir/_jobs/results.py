@@ -7,7 +7,6 @@ delivers them first. The sink's requests are described in connectors/rows/builti
 import collections
 import dataclasses
 import operator
-import re
 import sys
 import threading
 from collections.abc import Callable, Generator, Iterator
@@ -18,7 +17,7 @@ from weir._servers.server import Server
 from weir._wire import Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
-from weir.errors import JobFailed
+from weir.errors import JobFailed, _add_note
 
 _MAX_BATCHES = 16  # a full queue blocks the sink
 _POLL_SECONDS = 0.01  # how often the loop asks whether the job has ended
@@ -57,7 +56,8 @@ class Results:
                     self._acknowledge()
             run.wait()
         except JobFailed as failure:  # only a second attempt would go row by row, and find the exact row
-            raise JobFailed(re.sub(r" failed at (or after )?", " failed near ", str(failure), count=1)) from None
+            _add_note(failure, "If a row has caused this failure, it is at or shortly after the reported position.")
+            raise
         finally:
             if not sys.is_finalizing():  # then no thread serves the sink any more, and the engine ends with the program
                 self._close()
