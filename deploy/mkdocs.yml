@@ -174,6 +174,7 @@ nav:
       - Dashboard: operations/dashboard.md
       - weir top: operations/top.md
       - Diagnosis: operations/diagnosis.md
+      - Error codes: operations/errors.md
       - Performance tuning: operations/tuning.md
       - Metrics: operations/metrics.md
       - Prometheus and Grafana: operations/monitoring.md

@@ -343,3 +343,9 @@ def test_a_function_whose_calls_have_a_fixed_cost_gets_large_batches(keyed):
     rows = numbers(20_000).key_by("x").process(Passes, y=int) if keyed else numbers(20_000)
     sizes = rows.map(remote).to_arrow(parallelism=2 if keyed else 1)["size"].to_numpy()
     assert (1 / sizes).sum() < 1000  # the number of calls
+
+
+def test_a_planning_error_has_a_sqlstate_and_a_hint():
+    with pytest.raises(weir.PipelineError, match="help: define it with CREATE FUNCTION") as raised:
+        weir.sql("SELECT geo_hash(1)")
+    assert raised.value.sqlstate == "42883"

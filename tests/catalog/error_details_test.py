@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""The details of an error reach the client from where it arises, and do not depend on the names and values that its message quotes."""
+
+import resource
+import shutil
+import subprocess
+import unittest
+
+from catalogs import CatalogTest
+from run import SECONDS
+from tokens import ADMIN_TOKEN, TICKS
+
+
+class Details(CatalogTest):
+    def setUp(self):
+        super().setUp()
+        self.start_cluster()
+
+    def failed_job(self, script):
+        job = self.submit("admin", script)
+        self.await_job(job, "failed")
+        self.wait_until(lambda: self.api("admin", "GET", f"jobs/{job}")["health"]["level"] == "failed", "the diagnosis")
+        return self.api("admin", "GET", f"jobs/{job}")
+
+    def test_a_mistake_has_one_sqlstate_in_every_statement(self):
+        for query, state in {
+            "SELECT a, COUNT(*) FROM (VALUES (1, 2)) t (a, b) GROUP BY b": "42803",
+            "SELECT expected, COUNT(*) FROM (VALUES (1, 2)) t (expected, b) GROUP BY b": "42803",
+            "SELECT `x' permission denied` FROM (VALUES (1)) t (a)": "42703",
+            "SELECT concurrently(1)": "42883",
+            "SELECT * FROM absent": "42P01",
+            "SELECT 1 +": "42601",
+        }.items():
+            for prefix in ("", "CREATE VIEW v AS ", "CREATE MATERIALIZED VIEW v AS "):
+                with self.subTest(prefix + query):
+                    self.assertEqual(self.attempt(prefix + query)["details"]["sqlstate"], state)
+
+    def test_the_catalog_and_the_leader_give_sqlstates(self):
+        self.sql(TICKS + "CREATE VIEW a AS TABLE ticks; CREATE VIEW b AS TABLE a; CREATE FUNCTION f(x INT) AS x; CREATE SECRET s AS 'x'")
+        for statement, state in {
+            TICKS: "42P07",
+            "CREATE FUNCTION f(x INT) AS x": "42723",
+            "CREATE SECRET s AS 'y'": "42710",
+            "DROP FUNCTION g": "42883",
+            "DROP SECRET t": "42704",
+            "DROP VIEW c": "42P01",
+            "DROP VIEW ticks": "42809",
+            "DROP TABLE ticks": "2BP01",
+            "ALTER TABLE ticks RENAME TO t": "2BP01",
+            "ALTER VIEW a AS SELECT n FROM b": "42P17",
+            "SHOW CREATE SECRET s": "42501",
+        }.items():
+            with self.subTest(statement):
+                self.assertEqual(self.attempt(statement)["details"]["sqlstate"], state)
+
+    @unittest.skipUnless(shutil.which("psql"), "needs psql")
+    def test_each_client_shows_the_hint(self):
+        hint = "define it with CREATE FUNCTION"
+        for statement in ("SELECT geo_hash(1)", "CREATE VIEW v AS SELECT geo_hash(1)"):
+            result = self.attempt(statement)
+            self.assertIn(hint, result["details"]["hint"])
+            self.assertNotIn(hint, result["error"])
+            self.assertIn(f"help: {hint}", self.completed("query", statement).stderr)
+            command = ["psql", "-X", f"postgresql://admin:{ADMIN_TOKEN}@{self.postgres}/weir", "-c", statement]
+            self.assertIn(f"HINT:  {hint}", subprocess.run(command, capture_output=True, text=True, timeout=SECONDS, check=False).stderr)
+
+    def test_a_value_does_not_decide_the_diagnosis(self):
+        for value in ("File too large", "std::bad_alloc", " has not returned for "):
+            job = self.failed_job(TICKS + f"CREATE MATERIALIZED VIEW v AS SELECT CAST('{value}' || CAST(n AS STRING) AS INT) FROM ticks")
+            self.assertIn(value, job["message"])
+            self.assertEqual((job["health"]["cause"], job["details"]["code"], job["details"]["sqlstate"][:2]), ("failed", "", "22"))
+            self.assertIn(f"operator '{job['details']['operator_name']}' failed", job["message"])
+
+    def test_a_file_that_cannot_grow_is_a_full_disk(self):
+        resource.prlimit(self.nodes[0].pid, resource.RLIMIT_FSIZE, (16 << 20, 16 << 20))  # its workers inherit the limit
+        job = self.failed_job(f"""
+            CREATE TABLE numbers (n INT) WITH ('connector' = 'datagen', 'number-of-rows' = '200');
+            CREATE TABLE files (s STRING) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/out', 'format' = 'csv');
+            SET 'execution.checkpointing.interval' = '1 h';
+            INSERT INTO files SELECT REPEAT('x', 100000) FROM numbers""")
+        self.assertEqual((job["health"]["cause"], job["details"]["code"]), ("full_disk", "disk_full"))
+        self.assertTrue(job["details"]["path"].startswith(f"{self.folder}/out/"))
+
+
+if __name__ == "__main__":
+    unittest.main()
