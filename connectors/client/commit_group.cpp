@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include <weir/connectors/parcel_writer.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/dataflow/transaction_context.hpp>
 
 namespace weir {
 
 std::shared_ptr<CommitGroup> CommitGroup::of(OperatorContext& context) {
-  auto* task = dynamic_cast<TransactionContext*>(&context);
-  CommitGroupSlot* slot = task != nullptr ? task->commit_group() : nullptr;
+  CommitGroupSlot* slot = context.task_services().commit_group();
   if (slot == nullptr) return std::make_shared<CommitGroup>(context, 1);
   auto group = std::static_pointer_cast<CommitGroup>(slot->group.lock());
   if (!group) slot->group = group = std::make_shared<CommitGroup>(context, slot->sinks);

@@ -20,7 +20,7 @@
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/tcp_socket.hpp>
-#include <weir/dataflow/transaction_context.hpp>
+#include <weir/dataflow/sink_feedback.hpp>
 
 namespace weir {
 
@@ -68,8 +68,8 @@ class Publisher {
   /// If this is not null, the session begins and commits the transactions of publish(); see database_session.hpp.
   virtual DatabaseSession* session() { return nullptr; }
 
-  /// Called after connecting. A publisher whose target can have constraints between rows keeps the flag up to date.
-  virtual void report_constraints(const HistoryFlag& needs_history) { *needs_history = false; }
+  /// Called after connecting. A publisher whose target can have constraints between rows keeps `needs_history` up to date.
+  virtual void report_constraints(const SinkFeedbackPtr& feedback) { feedback->needs_history = false; }
 };
 
 struct PublisherContext {

@@ -11,12 +11,10 @@
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
-#include <weir/dataflow/buffer_limits.hpp>
-#include <weir/dataflow/change_holder.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/operator_profile.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/dataflow/transaction_context.hpp>
 
 namespace weir {
@@ -108,18 +106,17 @@ std::vector<LanePlace> lane_ends(const std::vector<SharedRows>& staged) {
 }
 
 bool is_in_commit_group(OperatorContext& context) {
-  auto* task = dynamic_cast<TransactionContext*>(&context);
-  return task != nullptr && task->commit_group() != nullptr;
+  return context.task_services().commit_group() != nullptr;
 }
 
 /// Until the publisher has seen its target, constraints between rows are assumed.
 ConnectPublisher reporting_constraints(const ConnectPublisher& connect, OperatorContext& context) {
-  auto* task = dynamic_cast<TransactionContext*>(&context);
-  if (task == nullptr) return connect;
-  *task->needs_history() = true;
-  return [connect, needs_history = task->needs_history()](const PublisherContext& connecting) {
+  const SinkFeedbackPtr feedback = context.task_services().sink_feedback();
+  if (!feedback) return connect;
+  feedback->needs_history = true;
+  return [connect, feedback](const PublisherContext& connecting) {
     std::unique_ptr<Publisher> publisher = connect(connecting);
-    publisher->report_constraints(needs_history);
+    publisher->report_constraints(feedback);
     return publisher;
   };
 }
@@ -177,12 +174,12 @@ struct StagedSink::Opened {
   RefusedRows refused;
   Outbox outbox;
   PublishingBacklog backlog;
-  BufferLimits* limits;              // null in tests of a sink alone
+  TaskServices* task;
   bool whole;                        // rows are held until a consistent checkpoint
   ProcessingTime next_request = {};  // for a checkpoint
 
   std::size_t buffer_bytes(const StagingOptions& options) const {
-    return limits != nullptr ? limits->buffer_limit(options.buffer_bytes) : options.buffer_bytes;
+    return task->buffer_limit(options.buffer_bytes);
   }
 };
 
@@ -221,7 +218,7 @@ void StagedSink::open(OperatorContext& context) {
                            {options_.place, options_.errors, context},
                            Outbox(std::move(outbox), context),
                            PublishingBacklog(context.metrics()),
-                           dynamic_cast<BufferLimits*>(&context),
+                           &context.task_services(),
                            whole});
   context.wake_at(context.now() + kLookEvery);
 }
@@ -296,8 +293,8 @@ void StagedSink::end_batch() {
     opened_->outbox.start_spilling(buffer_bytes);
   }
   if (status.makes_room || status.bytes - status.held_bytes + new_bytes < buffer_bytes) return;
-  auto* task = dynamic_cast<FullSinkListener*>(context_);
-  if (task != nullptr && !opened_->outbox.status().makes_room) task->on_sink_full();  // spilling may have just begun
+  const SinkFeedbackPtr feedback = opened_->task->sink_feedback();
+  if (feedback && !opened_->outbox.status().makes_room) feedback->was_full = true;  // spilling may have just begun
   next_batch_ = context_->now() + kBatchPause;
   context_->wake_at(next_batch_);
   if (++slowed_batches_ != kSlowedBatches) return;
@@ -310,7 +307,7 @@ bool StagedSink::accepts() const {
   const Outbox::Status status = opened_->outbox.status();
   if (status.checking || (options_.can_encode && !options_.can_encode())) return false;
   if (status.bytes + pieces_bytes_ + rows_.size() < opened_->buffer_bytes(options_)) return true;
-  return !status.makes_room && context_->now() >= next_batch_ && (opened_->limits == nullptr || !opened_->limits->lacks_memory());
+  return !status.makes_room && context_->now() >= next_batch_ && !opened_->task->lacks_memory();
 }
 
 void StagedSink::on_processing_time(ProcessingTime now) {
@@ -329,8 +326,7 @@ void StagedSink::before_snapshot(CheckpointId checkpoint) {
   newest_ = checkpoint;
   opened_->next_request = {};
   stopping_ = context_->last_snapshot();
-  const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
-  if (snapshot != nullptr && snapshot->is_savepoint()) opened_->outbox.keep_refusals();
+  if (opened_->task->is_savepoint()) opened_->outbox.keep_refusals();
   Outbox::Snapshot held = opened_->outbox.snapshot(checkpoint);
   for (RefusedRow& row : held.refused) opened_->refused.add(std::move(row));
   if (stopping_) warn_of_held_rows(context_->name(), opened_->refused.collected());

@@ -9,7 +9,7 @@
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/partition_name.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/encoding/ascii.hpp>
 
 namespace weir {
@@ -51,8 +51,7 @@ std::optional<std::string> matching_part_suffix(const PartOptions& options, std:
 
 /// Such a job cannot be resumed, and needs hidden parts only between a checkpoint and their publication.
 bool flushes_parts(const OperatorContext& context) {
-  const auto* task = dynamic_cast<const SnapshotContext*>(&context);
-  return task != nullptr && task->flushes();
+  return context.task_services().flushes();
 }
 
 }  // namespace
@@ -356,8 +355,8 @@ void PartFiles::on_processing_time(ProcessingTime now) {
 void PartFiles::before_snapshot(CheckpointId checkpoint) {
   claim_.before_snapshot(checkpoint);
   if (context_->checkpointed()) disposable_.reset();
-  const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
-  if (context_->last_snapshot() || (snapshot && (snapshot->is_savepoint() || snapshot->flushes()))) finish();
+  const TaskServices& task = context_->task_services();
+  if (context_->last_snapshot() || task.is_savepoint() || task.flushes()) finish();
   PartLane& lane = own_lane();
   for (StoredPart& part : lane.rolled) {
     if (part.checkpoint == 0) part.checkpoint = checkpoint;

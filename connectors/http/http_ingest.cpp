@@ -7,6 +7,7 @@
 #include <weir/base/http_status.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir::http {
 namespace {
@@ -40,7 +41,7 @@ void IngestTransport::open_state(OperatorContext& context) {
     throw PermanentFailure("posted rows are acknowledged when a checkpoint has them, but this job stores none; pass --state-dir");
   context_ = &context;
   receipts_.emplace(context.state(), options_.key_retention);
-  if (auto* host = dynamic_cast<IngestHost*>(&context)) host->serve_ingest(*this);
+  context.task_services().job().serve_ingest(*this);
 }
 
 std::unique_ptr<AnySplitReader> IngestTransport::open_split(const std::string& /*split*/, const SplitPosition& from,

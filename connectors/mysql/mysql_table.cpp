@@ -31,7 +31,7 @@ class TablePublisher final : public Publisher {
         refers_to_itself_(refers_to_itself(session_.connection(), writing_.table)) {
     TableWriter writer(session_.connection(), writing_);
     writer.try_without_rows();  // before a checkpoint has rows that cannot be written
-    *needs_history_ = refers_to_itself_ || writer.has_other_unique_indexes();
+    feedback_->needs_history = refers_to_itself_ || writer.has_other_unique_indexes();
     if (writing_.rules.is_zone_assumed) check_zone();
     session_.add(*this, writing_.table);
   }
@@ -39,7 +39,7 @@ class TablePublisher final : public Publisher {
   std::uint64_t publish(const Parcel& parcel) override {
     return markers_.publish(parcel, [&] {
       TableWriter writer(session_.connection(), writing_of(parcel));
-      *needs_history_ = refers_to_itself_ || writer.has_other_unique_indexes();
+      feedback_->needs_history = refers_to_itself_ || writer.has_other_unique_indexes();
       std::vector<Refusal> refusals = writer.write(parcel);
       for (const std::string& warning : writer.warnings()) {
         if (warned_.insert(warning).second) warn(sink_, warning);
@@ -52,9 +52,9 @@ class TablePublisher final : public Publisher {
   bool has_reached(const std::string& lane, std::uint64_t number) override { return markers_.has_reached(lane, number); }
   std::string peer() const override { return session_.connection().title(); }
   DatabaseSession* session() override { return &session_; }
-  void report_constraints(const HistoryFlag& needs_history) override {
-    *needs_history = needs_history_->load();
-    needs_history_ = needs_history;
+  void report_constraints(const SinkFeedbackPtr& feedback) override {
+    feedback->needs_history = feedback_->needs_history.load();
+    feedback_ = feedback;
   }
 
  private:
@@ -90,7 +90,7 @@ class TablePublisher final : public Publisher {
   MarkerTable markers_;
   const bool refers_to_itself_;
   std::set<std::string> warned_;
-  HistoryFlag needs_history_ = std::make_shared<std::atomic<bool>>();
+  SinkFeedbackPtr feedback_ = std::make_shared<SinkFeedback>();
 };
 
 }  // namespace

@@ -4,7 +4,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/dataflow/late_publishing.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/objects/object_names.hpp>
 
 namespace weir {
@@ -108,8 +108,8 @@ void ObjectParts::on_processing_time(ProcessingTime now) {
 }
 
 void ObjectParts::before_snapshot(CheckpointId checkpoint) {
-  const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
-  if (context_->last_snapshot() || (snapshot != nullptr && (snapshot->is_savepoint() || snapshot->flushes()))) {
+  const TaskServices& task = context_->task_services();
+  if (context_->last_snapshot() || task.is_savepoint() || task.flushes()) {
     close_all();
     uploader_->await_uploads();
   } else {

@@ -46,8 +46,8 @@ class TablePublisher final : public postgres::SessionTable {
   DatabaseSession* session() override { return &session_; }
   const std::string& table() const override { return options_.table; }
 
-  void report_constraints(const HistoryFlag& needs_history) override {
-    needs_history_ = needs_history;
+  void report_constraints(const SinkFeedbackPtr& feedback) override {
+    feedback_ = feedback;
     check_constraints();
   }
 
@@ -94,9 +94,9 @@ class TablePublisher final : public postgres::SessionTable {
 
   /// Finds unique indexes beside that of the key, exclusion constraints, and foreign keys within the table.
   void check_constraints() {
-    if (!needs_history_ || options_.key.empty()) return;
+    if (!feedback_ || options_.key.empty()) return;
     const std::string table = "to_regclass(" + quote_text(quote_table(options_.table)) + ")";
-    *needs_history_ = server_.value("SELECT (SELECT count(*) <> 1 FROM pg_index WHERE indrelid = " + table +
+    feedback_->needs_history = server_.value("SELECT (SELECT count(*) <> 1 FROM pg_index WHERE indrelid = " + table +
                                     " AND (indisunique OR indisexclusion)) OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = " + table +
                                     " AND confrelid = conrelid)") == "t";
   }
@@ -196,7 +196,7 @@ class TablePublisher final : public postgres::SessionTable {
   const std::string markers_;
   const std::string sink_;
   bool may_delete_notes_ = false;
-  HistoryFlag needs_history_;
+  SinkFeedbackPtr feedback_;
   std::vector<Refusal> refusals_;
 
   // Of the current transaction.

@@ -1,17 +1,10 @@
-// The barrier of a savepoint or of a live change cannot overtake queued batches, so an operator that refuses input delays it. An operator
-// that keeps its pending records in state can accept more of them until the barrier has arrived.
+// For code that was written for 0.21. New code calls OperatorContext::task_services().
 #pragma once
 
-#include <weir/dataflow/operator.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir {
 
-/// Implemented by a task's contexts.
-class AwaitedBarrier {
- public:
-  virtual ~AwaitedBarrier() = default;
-  /// True from the trigger of such a checkpoint until its barrier has reached the operator.
-  virtual bool awaits_aligned_barrier() const = 0;
-};
+using AwaitedBarrier = TaskServices;
 
 }  // namespace weir

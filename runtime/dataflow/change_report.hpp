@@ -3,7 +3,7 @@
 #pragma once
 
 #include <weir/base/operator_warning.hpp>
-#include <weir/dataflow/operator.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir {
 
@@ -12,17 +12,10 @@ struct ChangeReport {
   std::string token;  // a report that is repeated with the same token is recorded once
 };
 
-/// Implemented by a task's contexts, and by environments that can reach an admin actor.
-class ChangeReports {
- public:
-  virtual ~ChangeReports() = default;
-  virtual void report_change(const ChangeReport& report) = 0;
-};
-
 /// Call this on the task's thread. The change is also logged, because a job may have no admin actor, and a cluster no leader.
 inline void report_change(OperatorContext& context, const ChangeReport& report) {
   warn(context.name(), report.what);
-  if (auto* task = dynamic_cast<ChangeReports*>(&context)) task->report_change(report);
+  context.task_services().job().report_change(report);
 }
 
 }  // namespace weir

@@ -1,18 +1,16 @@
 #include <weir/dataflow/downstream.hpp>
 
-#include <weir/dataflow/operator.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir {
 
 Downstream downstream_of(const OperatorContext& source) {
-  const auto* task = dynamic_cast<const SnapshotContext*>(&source);
-  return task != nullptr ? task->downstream() : Downstream();
+  return source.task_services().downstream();
 }
 
 bool withholds_acknowledgements(const OperatorContext& source) {
-  const auto* task = dynamic_cast<const SnapshotContext*>(&source);
-  return task != nullptr && task->flushes() && !task->downstream().state_holder.empty();
+  const TaskServices& task = source.task_services();
+  return task.flushes() && !task.downstream().state_holder.empty();
 }
 
 }  // namespace weir

@@ -2,7 +2,7 @@
 // only if it can reach the store. A sink can fence it as well, by storing the highest epoch of each job with its commits.
 #pragma once
 
-#include <weir/dataflow/operator.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir {
 
@@ -11,17 +11,9 @@ struct FencingToken {
   std::int64_t epoch = 0;  // the time of the last restore in milliseconds, or 0
 };
 
-/// Implemented by a task's contexts, and by environments that know about uploads.
-class FencedJob {
- public:
-  virtual ~FencedJob() = default;
-  virtual FencingToken fencing_token() const = 0;
-};
-
 /// Call it within each on_complete(), since uploads can begin while the job runs.
 inline FencingToken fencing_token(const OperatorContext& context) {
-  const auto* task = dynamic_cast<const FencedJob*>(&context);
-  return task != nullptr ? task->fencing_token() : FencingToken();
+  return context.task_services().job().fencing_token();
 }
 
 }  // namespace weir

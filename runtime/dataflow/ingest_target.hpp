@@ -41,12 +41,4 @@ class IngestTarget {
   virtual void post(IngestRequest request, Respond respond) = 0;
 };
 
-/// Implemented by a task's contexts, and by environments that receive requests.
-class IngestHost {
- public:
-  virtual ~IngestHost() = default;
-  /// The target must live as long as the task runs.
-  virtual void serve_ingest(IngestTarget& target) = 0;
-};
-
 }  // namespace weir

@@ -19,6 +19,8 @@
 
 namespace weir {
 
+class TaskServices;
+
 enum class Progress : std::uint8_t { Done, More };
 
 /// Wakes a task from any thread, also after the task is gone.
@@ -106,6 +108,10 @@ class OperatorContext {
   virtual void postpone(BatchPtr batch, std::size_t first, std::uint32_t input) = 0;
   /// Of an operator that answers later: what it emits next comes of a record with this origin, so its latency counts from there.
   virtual void results_are_of(const Origin&) {}
+
+  /// See task_services.hpp. A context that wraps another must forward this.
+  virtual TaskServices& task_services();
+  const TaskServices& task_services() const { return const_cast<OperatorContext&>(*this).task_services(); }
 };
 
 class Operator {

@@ -5,7 +5,7 @@
 #include <set>
 
 #include <weir/dataflow/kept_view.hpp>
-#include <weir/dataflow/transaction_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 
 namespace weir {
@@ -17,7 +17,7 @@ class CommitGroupHead final : public Operator {
  public:
   void open(OperatorContext& context) override {
     context_ = &context;
-    task_ = dynamic_cast<TransactionContext*>(&context);
+    task_ = &context.task_services();
   }
   bool opens_ahead() const override { return true; }
   bool accepts(std::uint32_t input) const override { return task_->port_accepts(input); }
@@ -27,7 +27,7 @@ class CommitGroupHead final : public Operator {
 
  private:
   OperatorContext* context_ = nullptr;
-  TransactionContext* task_ = nullptr;
+  TaskServices* task_ = nullptr;
 };
 
 /// Dead letters arise from a commit, so their sink cannot take part in it.

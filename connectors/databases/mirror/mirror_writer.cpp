@@ -3,6 +3,8 @@
 #include <chrono>
 #include <deque>
 
+#include <weir/dataflow/task_services.hpp>
+
 namespace weir::databases {
 namespace {
 
@@ -79,9 +81,8 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   /// A report is lost if it is sent while a rescale moves the task to the next attempt, or while the cluster has no leader. A checkpoint
   /// that completes shows that the leader was reachable when it was taken.
   void repeat_reports(CheckpointId checkpoint) {
-    auto* const task = dynamic_cast<ChangeReports*>(context_);
     for (SentReport& sent : unconfirmed_) {
-      if (task != nullptr) task->report_change(sent.report);
+      context_->task_services().job().report_change(sent.report);
       sent.repeated_at = std::min(sent.repeated_at, checkpoint);
     }
   }

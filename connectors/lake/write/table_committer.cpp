@@ -6,7 +6,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/late_publishing.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/lake/commit_markers.hpp>
 #include <weir/lake/library.hpp>
 
@@ -48,10 +48,10 @@ void TableCommitter::seal(CheckpointId checkpoint) {
 std::vector<CommitterState> TableCommitter::snapshot(CheckpointId checkpoint) {
   const auto lock = thread_.lock();
   seal(checkpoint);
-  const auto* task = dynamic_cast<const SnapshotContext*>(&context_);
+  const bool is_savepoint = context_.task_services().is_savepoint();
   CommitterState state{.held = held_, .has_overwritten = has_overwritten_};
   for (const Waiting& waiting : waiting_) {
-    if (!waiting.commit.is_empty()) state.commits.emplace_back(waiting.commit).in_savepoint |= task != nullptr && task->is_savepoint();
+    if (!waiting.commit.is_empty()) state.commits.emplace_back(waiting.commit).in_savepoint |= is_savepoint;
   }
   if (state.commits.empty() && held_.empty() && !has_overwritten_) return {};
   return {std::move(state)};

@@ -2,7 +2,7 @@
 
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/downstream.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/graph/log_retention.hpp>
 #include <weir/graph/run_cleanup.hpp>
@@ -153,8 +153,7 @@ void CaptureTask::on_snapshot(CheckpointId checkpoint) {
 void CaptureTask::on_complete(CheckpointId checkpoint) {
   const std::optional<Lsn> covered = frozen_.take(checkpoint);
   if (!covered || context_->task() != 0) return;
-  const auto* task = dynamic_cast<const SnapshotContext*>(context_);
-  if (task != nullptr && task->flushes()) complete_ = *covered;  // the next job would repeat all changes that stay in the slot
+  if (context_->task_services().flushes()) complete_ = *covered;  // the next job would repeat all changes that stay in the slot
   places_.confirmed = options_.retention->release(std::exchange(complete_, *covered));
   drops_slot_ = options_.drops_slot && checkpoint == last_;
 }

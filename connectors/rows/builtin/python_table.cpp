@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/state/operator_state.hpp>
 #include <weir/tables/fixed_splits.hpp>
 #include <weir/tables/python_sink.hpp>
@@ -77,8 +77,7 @@ class PythonWriter final : public RowWriter {
     MessageReader answer = channel_.ask(python_event("checkpoint"), *context_);
     undelivered_->resize(std::min(answer.take_count(), undelivered_->size()));
     while (!answer.at_end()) undelivered_->emplace_back(answer.take());
-    auto* snapshot = dynamic_cast<SnapshotContext*>(context_);
-    if (snapshot != nullptr && !undelivered_->empty()) snapshot->postpone_flush();
+    if (!undelivered_->empty()) context_->task_services().postpone_flush();
   }
   void finish() override {
     if (undelivered_ != nullptr && !stops_) channel_.ask(python_event("finish"), *context_);

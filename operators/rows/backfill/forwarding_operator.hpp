@@ -43,7 +43,6 @@ class ForwardingOperator : public Operator {
   std::unique_ptr<Operator> inner_;
 };
 
-/// It has none of the optional interfaces of a task's context, and is not for sources that run.
 class ForwardingContext : public OperatorContext {
  public:
   explicit ForwardingContext(OperatorContext& outer) : outer_(outer) {}
@@ -63,6 +62,8 @@ class ForwardingContext : public OperatorContext {
   std::optional<EventTime> split_time(const std::string& split) override { return outer_.split_time(split); }
   void emit_watermark(EventTime time) override { outer_.emit_watermark(time); }
   void emit_idle() override { outer_.emit_idle(); }
+  void set_listing(const Listing& listing) override { outer_.set_listing(listing); }
+  void emit_idle_as_of(const Listing& listing) override { outer_.emit_idle_as_of(listing); }
   bool aligning() const override { return outer_.aligning(); }
   bool last_snapshot() const override { return outer_.last_snapshot(); }
   EventTime watermark() const override { return outer_.watermark(); }
@@ -71,6 +72,7 @@ class ForwardingContext : public OperatorContext {
   Waker waker() override { return outer_.waker(); }
   void postpone(BatchPtr batch, std::size_t first, std::uint32_t input) override { outer_.postpone(std::move(batch), first, input); }
   void results_are_of(const Origin& origin) override { outer_.results_are_of(origin); }
+  TaskServices& task_services() override { return outer_.task_services(); }
 
  private:
   OperatorContext& outer_;

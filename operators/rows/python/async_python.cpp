@@ -11,7 +11,7 @@
 #include <deque>
 #include <utility>
 
-#include <weir/dataflow/awaited_barrier.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/python_link.hpp>
 #include <weir/rows/waiting_rows.hpp>
@@ -32,7 +32,6 @@ class AsyncPython final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    barrier_ = dynamic_cast<const AwaitedBarrier*>(&context);
     waiting_.open(context.state(), layout_.partitioning.input, layout_.partitioning.key.partitioned_by);
     enqueue_restored();
   }
@@ -43,7 +42,7 @@ class AsyncPython final : public ContextOperator {
   }
 
   bool accepts(std::uint32_t) const override {
-    const bool delays_barrier = barrier_ != nullptr && barrier_->awaits_aligned_barrier();
+    const bool delays_barrier = context().task_services().awaits_aligned_barrier();
     return received_ - completed_ < capacity_ + (delays_barrier ? kRowsBeforeBarrier : 0);
   }
   bool drained() const override { return received_ == completed_; }
@@ -212,7 +211,6 @@ class AsyncPython final : public ContextOperator {
   std::size_t capacity_;  // rows
   RowTypePtr arguments_;
   Fields added_;
-  const AwaitedBarrier* barrier_ = nullptr;
   std::unique_ptr<PythonLink> link_;
 
   WaitingRows waiting_;

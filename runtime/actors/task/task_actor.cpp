@@ -21,11 +21,7 @@
 #include <weir/base/error_details.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
-#include <weir/dataflow/checkpoint_request.hpp>
-#include <weir/dataflow/job_completion.hpp>
-#include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/pending_snapshots.hpp>
-#include <weir/dataflow/uploaded_checkpoints.hpp>
 
 namespace weir {
 namespace {
@@ -38,15 +34,7 @@ constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a momen
 constexpr std::chrono::microseconds kStepAside(50);      // in which the actor's turn ends
 constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
-class TaskShell final : public TaskEnvironment,
-                        public LatePublishing,
-                        public JobCompletion,
-                        public UploadedCheckpoints,
-                        public FencedJob,
-                        public CheckpointRequests,
-                        public IngestHost,
-                        public ChangeReports,
-                        private CrashSite {
+class TaskShell final : public TaskEnvironment, private CrashSite {
  public:
   TaskShell(caf::event_based_actor* self, TaskActorOptions options)
       : self_(self), options_(std::move(options)), operators_(options_.plan->name(wiring().vertex)) {}

@@ -24,15 +24,4 @@ class ChangeHolder {
   virtual bool holds_changes() const = 0;
 };
 
-/// A full sink still accepts batches, so that barriers get through, but held changes should stay where they can spill. The sink reports
-/// this condition to its holder through their context, which implements this class.
-class FullSinkListener {
- public:
-  virtual ~FullSinkListener() = default;
-
-  virtual void on_sink_full() = 0;
-  /// Whether there was a report since the last call.
-  virtual bool take_sink_full() = 0;
-};
-
 }  // namespace weir

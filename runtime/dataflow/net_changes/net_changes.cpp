@@ -5,12 +5,12 @@
 #include <utility>
 
 #include <weir/base/operator_warning.hpp>
-#include <weir/dataflow/buffer_limits.hpp>
 #include <weir/dataflow/change_holder.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/held_changes.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/replay_window.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/dataflow/transaction_context.hpp>
 #include <weir/state/annotations.hpp>
 
@@ -45,9 +45,8 @@ class NetChanges : public Operator, public ChangeHolder {
 
   void open(OperatorContext& context) override {
     context_ = &context;
-    task_ = &dynamic_cast<TransactionContext&>(context);
-    limits_ = &dynamic_cast<BufferLimits&>(context);
-    needs_history_ = task_->needs_history();
+    task_ = &context.task_services();
+    feedback_ = task_->sink_feedback();
     wake_ = context.waker();
     restore();
     sink_->open(context);
@@ -164,7 +163,7 @@ class NetChanges : public Operator, public ChangeHolder {
     key_groups_->route(*batch, ownership.groups, groups_);
     held_->prepare(changes, groups_);
     const bool may_repeat = replay_.on_input(context_->now());
-    const bool keeps_history = *needs_history_ && (options_.hold != Hold::UntilEnd || options_.is_copy);
+    const bool keeps_history = feedback_->needs_history && (options_.hold != Hold::UntilEnd || options_.is_copy);
     const auto history = keeps_history ? HeldChanges::History::Kept : HeldChanges::History::Dropped;
     passed_.assign(changes.size(), 0);
     for (std::size_t i = 0; i < changes.size(); ++i) {
@@ -197,7 +196,7 @@ class NetChanges : public Operator, public ChangeHolder {
   void limit_holding() {
     const ProcessingTime now = context_->now();
     if (!context_->checkpointed() && !release_at_ && !held_->empty()) context_->wake_at(release_at_.emplace(now + kHoldWithoutCheckpoints));
-    if (added_bytes_ < limits_->buffer_limit(kSinkBufferBytes) / 2) return;
+    if (added_bytes_ < task_->buffer_limit(kSinkBufferBytes) / 2) return;
     if (may_write_early()) write_early();
     if (now < next_request_) return;
     request_checkpoint(*context_);
@@ -217,7 +216,7 @@ class NetChanges : public Operator, public ChangeHolder {
   void pass_on(std::size_t max_records) {
     const std::vector<HeldChange> changes = held_->take(max_records);
     if (!changes.empty()) sink_->process(codec_->unpack(changes), 0);
-    if (dynamic_cast<FullSinkListener&>(*context_).take_sink_full())
+    if (feedback_->was_full.exchange(false))
       context_->wake_at(paused_until_.emplace(context_->now() + kFullSinkPause));
   }
 
@@ -231,9 +230,8 @@ class NetChanges : public Operator, public ChangeHolder {
   const std::unique_ptr<ChangeCodec> codec_;
   const std::unique_ptr<Partitioner> key_groups_;
   OperatorContext* context_ = nullptr;
-  TransactionContext* task_ = nullptr;
-  BufferLimits* limits_ = nullptr;
-  HistoryFlag needs_history_;
+  TaskServices* task_ = nullptr;
+  SinkFeedbackPtr feedback_;
   Waker wake_;
 
   std::optional<HeldChanges> held_;

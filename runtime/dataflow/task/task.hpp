@@ -32,6 +32,7 @@
 
 #include <weir/dataflow/credit.hpp>
 #include <weir/dataflow/input_gate.hpp>
+#include <weir/dataflow/job_services.hpp>
 #include <weir/dataflow/loop_end.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/output_edge.hpp>
@@ -54,9 +55,8 @@ enum class CheckpointPhase : std::uint8_t;
 }  // namespace wire
 
 /// What a task asks of the world. Implemented by the task actor and by the simulator.
-class TaskEnvironment {
+class TaskEnvironment : public JobServices {
  public:
-  virtual ~TaskEnvironment() = default;
   virtual void send(std::uint32_t edge, std::uint32_t channel, Element element) = 0;
   virtual void grant(std::uint32_t channel, const Grant& grant) = 0;
   /// In the middle of an operator's call that emits very much: blocks until it has called on_grant(). False when it cannot wait any
@@ -67,6 +67,10 @@ class TaskEnvironment {
   /// was recorded of channels is stored all the same.
   virtual bool may_store() const { return true; }
   virtual void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) = 0;
+  /// False if the environment cannot start a checkpoint.
+  virtual bool request_checkpoint() { return false; }
+  /// Whether the job uploads its checkpoints.
+  virtual bool has_uploads() const { return false; }
   virtual void finished() = 0;
   virtual ProcessingTime now() const = 0;
   /// A steady reading in nanoseconds, for measuring only.

@@ -5,39 +5,18 @@
 #include <optional>
 #include <utility>
 
-#include <weir/dataflow/awaited_barrier.hpp>
-#include <weir/dataflow/buffer_limits.hpp>
-#include <weir/dataflow/change_report.hpp>
-#include <weir/dataflow/checkpoint_request.hpp>
-#include <weir/dataflow/fencing_token.hpp>
-#include <weir/dataflow/ingest_target.hpp>
-#include <weir/dataflow/job_completion.hpp>
-#include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/late_records.hpp>
 #include <weir/dataflow/memory_limit.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
-#include <weir/dataflow/snapshot_context.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/dataflow/task_meter.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/dataflow/task_transactions.hpp>
-#include <weir/dataflow/uploaded_checkpoints.hpp>
 
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext,
-                            public SnapshotContext,
-                            public AwaitedBarrier,
-                            public LatePublishing,
-                            public JobCompletion,
-                            public UploadedCheckpoints,
-                            public FencedJob,
-                            public IngestHost,
-                            public CheckpointRequests,
-                            public ChangeReports,
-                            public BufferLimits,
-                            public FullSinkListener,
-                            public TransactionContext {
+class Task::Context final : public OperatorContext, public TaskServices {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
       : task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
@@ -96,50 +75,21 @@ class Task::Context final : public OperatorContext,
   }
   Waker waker() override { return task_.environment_.waker(); }
   bool aligning() const override { return task_.gate_.aligning(); }
+  bool last_snapshot() const override { return task_.last_snapshot_; }
+  TaskServices& task_services() override { return *this; }
+
+  JobServices& job() const override { return task_.environment_; }
+  bool request_checkpoint() override { return checkpointed() && task_.environment_.request_checkpoint(); }
   bool awaits_aligned_barrier() const override {
     if (!task_.awaited_) return false;
     const Barrier& barrier = task_.awaited_->barrier;
     return barrier.mode == Barrier::Mode::Switching || !task_.may_overtake(barrier);
   }
-  bool last_snapshot() const override { return task_.last_snapshot_; }
   bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.exact(); }
-  bool has_job_finished() const override {
-    const auto* environment = dynamic_cast<const JobCompletion*>(&task_.environment_);
-    return environment == nullptr || environment->has_job_finished();
-  }
   Downstream downstream() const override { return task_.nodes_[node_].downstream; }
   bool flushes() const override { return task_.options_.flushes; }
   void postpone_flush() override {
     if (flushes()) task_.transactions_->flush_postponed = true;
-  }
-  FencingToken fencing_token() const override {
-    const auto* environment = dynamic_cast<const FencedJob*>(&task_.environment_);
-    return environment != nullptr ? environment->fencing_token() : FencingToken();
-  }
-  void still_publishing() override {
-    if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();
-  }
-  CheckpointId acknowledgeable(CheckpointId complete) override {
-    auto* environment = dynamic_cast<UploadedCheckpoints*>(&task_.environment_);
-    return environment != nullptr ? environment->acknowledgeable(complete) : complete;
-  }
-  CheckpointId reportable(CheckpointId complete) override {
-    auto* environment = dynamic_cast<UploadedCheckpoints*>(&task_.environment_);
-    return environment != nullptr ? environment->reportable(complete) : complete;
-  }
-  bool has_uploads() const override {
-    const auto* environment = dynamic_cast<const UploadedCheckpoints*>(&task_.environment_);
-    return environment != nullptr && environment->has_uploads();
-  }
-  void report_change(const ChangeReport& report) override {
-    if (auto* environment = dynamic_cast<ChangeReports*>(&task_.environment_)) environment->report_change(report);
-  }
-  bool request_checkpoint() override {
-    auto* environment = dynamic_cast<CheckpointRequests*>(&task_.environment_);
-    return checkpointed() && environment != nullptr && environment->request_checkpoint();
-  }
-  void serve_ingest(IngestTarget& target) override {
-    if (auto* environment = dynamic_cast<IngestHost*>(&task_.environment_)) environment->serve_ingest(target);
   }
   std::size_t buffer_limit(std::size_t wanted_bytes) override {
     const MemoryLimit* memory = task_.options_.memory.get();
@@ -152,10 +102,8 @@ class Task::Context final : public OperatorContext,
   CommitGroupSlot* commit_group() override { return task_.nodes_[node_].in_commit_group ? &task_.transactions_->commit_group : nullptr; }
   bool port_accepts(std::uint32_t port) override;
   void end_port(std::uint32_t port, EventTime reached) override;
-  bool may_be_replayed() const override { return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || has_uploads(); }
-  void on_sink_full() override { is_sink_full_ = true; }
-  bool take_sink_full() override { return std::exchange(is_sink_full_, false); }
-  HistoryFlag needs_history() override { return needs_history_; }
+  bool may_be_replayed() const override { return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || task_.environment_.has_uploads(); }
+  SinkFeedbackPtr sink_feedback() override { return sink_feedback_; }
 
   EventTime watermark_ = EventTime::min();
   std::optional<ProcessingTime> wake_;
@@ -178,8 +126,7 @@ class Task::Context final : public OperatorContext,
   std::uint32_t node_;
   OperatorState state_;
   MemoryLimit::Claim buffer_claim_;
-  bool is_sink_full_ = false;
-  HistoryFlag needs_history_ = std::make_shared<std::atomic<bool>>();
+  SinkFeedbackPtr sink_feedback_ = std::make_shared<SinkFeedback>();
   bool idle_ = false;  // the operator has said so, and has emitted nothing since
 };
 

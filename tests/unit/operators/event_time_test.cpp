@@ -242,7 +242,7 @@ TEST_CASE("a paused source is not idle, with or without an open split, however l
 }
 
 /// Takes checkpoints when the test says so, and counts how often it is asked for one.
-class AskedForCheckpoints final : public TaskEnvironment, public CheckpointRequests {
+class AskedForCheckpoints final : public TaskEnvironment {
  public:
   void send(std::uint32_t, std::uint32_t, Element) override {}
   void grant(std::uint32_t, const Grant&) override {}
