@@ -4,6 +4,8 @@
 #include <array>
 #include <set>
 
+#include <weir/state/storage_location.hpp>
+
 namespace weir {
 
 std::string_view name_of(Routing::Kind kind) {
@@ -34,6 +36,10 @@ Routing routing_by_key(std::function<std::unique_ptr<Partitioner>(const EdgeShap
   return {Routing::Kind::Key,
           [make = std::move(make)](const EdgeShape& shape) { return [make, shape](std::uint32_t) { return make(shape); }; }};
 }
+
+CheckpointStorage JobGraph::storage() const { return checkpoint_storage ? *checkpoint_storage : CheckpointStorage(); }
+
+void JobGraph::set_storage(CheckpointStorage storage) { checkpoint_storage = std::make_shared<const CheckpointStorage>(std::move(storage)); }
 
 void JobGraph::validate() const {
   if (std::none_of(nodes.begin(), nodes.end(), [](const GraphNode& n) { return n.kind == GraphNode::Kind::Source; })) {

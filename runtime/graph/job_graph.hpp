@@ -3,15 +3,17 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <weir/dataflow/input_gate.hpp>
+#include <weir/dataflow/input_channel.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/partitioner.hpp>
-#include <weir/state/storage_location.hpp>
 
 namespace weir {
 
@@ -62,6 +64,7 @@ enum class Acknowledges : std::uint8_t {
   Progress,  // if checkpointed, and only for other readers: the next run does not start there
 };
 
+struct CheckpointStorage;
 struct KeyedSink;
 
 struct GraphNode {
@@ -129,8 +132,13 @@ struct JobGraph {
   std::vector<GraphEdge> edges;
   bool keeps_time_open = false;  // the end of input fires no window and no timer
   WholeTransactions whole_transactions = WholeTransactions::Auto;
-  CheckpointStorage checkpoint_storage = {};  // as a script sets it; its settings may contain secrets
+  /// As a script sets it, or null. Its settings may contain secrets. Shared by the copies of the graph.
+  std::shared_ptr<const CheckpointStorage> checkpoint_storage = {};
   std::shared_ptr<const PlanEffects> effects = {};  // of an edit, if a script was planned to report them; shared by the copies of the graph
+
+  /// Returns `checkpoint_storage`, or the default.
+  CheckpointStorage storage() const;
+  void set_storage(CheckpointStorage storage);
 
   /// Throws Failure naming the first fault: no source, two nodes of one name, an empty path, a stream that leads to no sink.
   void validate() const;

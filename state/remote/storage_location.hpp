@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include <weir/base/result.hpp>
+#include <weir/state/publish_after.hpp>
 
 namespace weir {
 
@@ -46,9 +47,6 @@ struct StorageLocation {
 
 /// Turns any text, such as a job's name, into a folder name that every store accepts and lists. Different texts give different names.
 std::string storage_folder_name(std::string_view text);
-
-/// When sinks publish the output that a checkpoint covers. Sources always wait for the upload before they acknowledge their input.
-enum class PublishAfter : std::uint8_t { Checkpoint, Upload };
 
 struct CheckpointStorage {
   StorageLocation location = {};  // empty: checkpoints are not uploaded

@@ -20,6 +20,7 @@
 #include <weir/dataflow/fencing_token.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/storage_location.hpp>
 #include <weir/wire/view_messages.hpp>
 #include <weir/wire/worker_messages.hpp>
 

@@ -272,7 +272,7 @@ class Worker {
   /// The plan of a backfill is made of two scripts, and keeps the storage that the job has.
   void declare_storage() {
     if (!plan_ || backfills_) return;
-    const CheckpointStorage& storage = plan_->graph.checkpoint_storage;
+    const CheckpointStorage storage = plan_->graph.storage();
     tell_node(wire::StorageDeclared{storage.location.url, storage.location.settings, storage.publish_after == PublishAfter::Upload});
   }
 

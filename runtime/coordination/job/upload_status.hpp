@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include <weir/state/storage_location.hpp>
+#include <weir/state/publish_after.hpp>
 
 namespace weir {
 

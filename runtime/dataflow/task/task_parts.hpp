@@ -8,7 +8,7 @@
 #include <vector>
 
 #include <weir/dataflow/downstream.hpp>
-#include <weir/dataflow/input_gate.hpp>
+#include <weir/dataflow/input_channel.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/partitioner.hpp>
 

@@ -15,6 +15,7 @@
 #include <weir/base/release_series.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/script_uploads.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 namespace {
@@ -141,7 +142,7 @@ std::string named(const BundleMark& mark) { return "Weir " + mark.version + " ("
 JobDefinition without_checkpoint_dir(JobDefinition job) {
   job.build = [build = job.build](const Options& options) {
     JobGraph graph = build(options);
-    graph.checkpoint_storage.location = StorageLocation();
+    graph.set_storage({.publish_after = graph.storage().publish_after});
     return graph;
   };
   return job;

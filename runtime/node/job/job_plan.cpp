@@ -8,6 +8,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir {
 namespace {
@@ -111,7 +112,7 @@ Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>
     plan.live = own.live_options();
     check_state_backend(state, plan.graph);
     plan.state = state;
-    plan.graph.checkpoint_storage = with_submitted_storage(plan.graph.checkpoint_storage, checkpoint_dir, publish_after);
+    plan.graph.set_storage(with_submitted_storage(plan.graph.storage(), checkpoint_dir, publish_after));
     return plan;
   } catch (const MissingOption&) {
     throw MissingOption(missing_options(described, given) + "; pass options with --set NAME=VALUE");

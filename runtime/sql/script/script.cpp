@@ -361,7 +361,7 @@ class ScriptPlanner {
     if (!ended->empty() && diagnosis_.errors().empty()) {
       planned_.steps.push_back(
           {.job = ScriptJob{ended->plan(basis_of_next_job()), job_settings_, job_location_, std::exchange(views_, {}), ended->bounded()}});
-      planned_.steps.back().job->planned.graph.checkpoint_storage = checkpoint_storage_of(job_settings_);
+      planned_.steps.back().job->planned.graph.set_storage(checkpoint_storage_of(job_settings_));
     }
     take_notices(*ended);
   }
