@@ -82,17 +82,10 @@ PlanRunner::PlanRunner(JobGraph graph, const PlanOptions& options, std::uint64_t
     auto inputs = plan_.make_inputs(number);
     for (std::size_t i = 0; i < restored[number].nodes.size(); ++i) nodes[i].restored = std::move(restored[number].nodes[i]);
     restore_inputs(restored[number], inputs);
-    TaskOptions task{.task = wiring.index,
-                     .parallelism = plan_.vertices[wiring.vertex].parallelism,
-                     .attempt = {},
-                     .key_groups = options.key_groups,
-                     .checkpointed = true,
-                     .isolating = false,
-                     .alignment_limit = Duration(1000),
-                     .credit = credit,
-                     .drop_state = {},
-                     .state = {.uses_disk = disk != nullptr},
-                     .disk = disk};
+    TaskOptions task(JobSettings{.checkpointed = true, .credit = credit, .state = {.uses_disk = disk != nullptr}, .disk = disk});
+    task.task = wiring.index;
+    task.parallelism = plan_.vertices[wiring.vertex].parallelism;
+    task.key_groups = options.key_groups;
     seats_[number].world = std::make_unique<World>(*this, number);
     seats_[number].task = std::make_unique<Task>(task, std::move(nodes), std::move(inputs), plan_.make_outputs(number),
                                                  *seats_[number].world);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/dataflow/backfill_records.hpp>
 #include <weir/record/error_records.hpp>
 #include <weir/wire/message.hpp>
@@ -21,7 +22,7 @@ struct StartWorker {
   std::map<std::string, std::string> options;
   std::uint32_t parallelism = 1;
   std::uint32_t key_groups = 128;
-  std::uint64_t alignment_limit_ms = 1000;
+  std::uint64_t alignment_limit_ms = kDefaultAlignmentLimit.count();
   std::vector<std::string> drop_state;
   std::map<std::string, std::uint32_t> operators;  // as PlanOptions has it
   bool ahead = false;                              // at once, beside the worker of the attempt before, whose place it is to take

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/dataflow/backfill_records.hpp>
 #include <weir/dataflow/row_watch.hpp>
 #include <weir/dataflow/task_figures.hpp>
@@ -30,7 +31,7 @@ struct Assign {
   std::uint32_t parallelism = 1;
   std::uint32_t key_groups = 128;
   std::string host;    // to listen on for other workers
-  std::uint64_t alignment_limit_ms = 1000;
+  std::uint64_t alignment_limit_ms = kDefaultAlignmentLimit.count();
   std::vector<std::string> drop_state;
   std::map<std::string, std::uint32_t> operators;               // as PlanOptions has it
   std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // this and the next as JobPlan has them
@@ -206,7 +207,7 @@ WEIR_LAZY_RECORD(Go, restored_from, protocol);
 struct Steer {
   std::map<std::string, std::string> options;  // live ones
   std::map<std::string, double> limits;        // of sources: records a second, 0 for none; those that are not here have no limit
-  std::uint64_t alignment_limit_ms = 1000;
+  std::uint64_t alignment_limit_ms = kDefaultAlignmentLimit.count();
   std::map<std::string, double> taps = {};  // operators, and rows a second: answered by SeenRows
   bool sample = false;                      // what sinks get: likewise
   std::map<std::uint32_t, double> shares = {};  // of limits, as RateShares has them

@@ -15,6 +15,7 @@
 #include <weir/base/moved_paths.hpp>
 #include <weir/coordination/job_supervisor.hpp>
 #include <weir/coordination/upload_status.hpp>
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/credit.hpp>
 #include <weir/dataflow/fencing_token.hpp>
@@ -33,7 +34,7 @@ struct EmbeddedJobOptions {
   CheckpointOptions checkpoint;
   RestartOptions restart;
   CreditOptions credit;
-  Duration alignment_limit{1000};
+  Duration alignment_limit = kDefaultAlignmentLimit;
   std::size_t retained = 2;                                                    // complete checkpoints to keep
   ManifestKind last_checkpoint = ManifestKind::Checkpoint;                     // with which the job ends; a savepoint is full and exact
   MovedPaths moved = {};                                                       // files that the state names, of a run before this one

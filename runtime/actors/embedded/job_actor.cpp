@@ -524,7 +524,7 @@ class Job final : private ChangeEnvironment {
   }
 
   void spawn_tasks(Attempt& attempt, const Predecessors& before) const {
-    TaskOptions common;
+    JobSettings common;
     common.checkpointed = static_cast<bool>(options_.writer);
     common.temporary_checkpoints = options_.job.temporary_checkpoints;
     common.flushes = common.temporary_checkpoints && acknowledges_input(attempt.plan()->graph);

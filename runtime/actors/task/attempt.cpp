@@ -43,8 +43,8 @@ std::map<RowWatch::Output, RowWatch::Wanted> watched_outputs(const Plan& plan, c
 
 Attempt::Attempt(caf::event_based_actor* supervisor, AttemptOptions options) : supervisor_(supervisor), options_(std::move(options)) {}
 
-void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before) {
-  common_ = common;
+void Attempt::spawn(const std::vector<bool>& here, const JobSettings& settings, const Predecessors& before) {
+  settings_ = settings;
   sampler_.emplace(options_.board, here);
   const std::size_t together = within_memory_limit(kStoringBytes);
   storing_bytes_ = std::max(kLeastStoringBytes, together / std::max<std::size_t>(1, std::count(here.begin(), here.end(), true)));
@@ -176,7 +176,7 @@ TaskActorOptions Attempt::options_of(std::uint32_t task) const {
   options.job = caf::actor_cast<caf::actor>(supervisor_);
   options.writer = options_.writer;
   options.storing_bytes = storing_bytes_;
-  options.task = common_;
+  options.task = TaskOptions(settings_);
   options.task.attempt = options_.id;
   options.task.task = wiring.index;
   options.task.parallelism = options_.plan->vertices[wiring.vertex].parallelism;

@@ -51,8 +51,8 @@ class Attempt {
   Attempt(const Attempt&) = delete;
   Attempt& operator=(const Attempt&) = delete;
 
-  /// Spawns the tasks for which `here` is true. `common` holds what all tasks have in common.
-  void spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before = {});
+  /// Spawns the tasks for which `here` is true.
+  void spawn(const std::vector<bool>& here, const JobSettings& settings, const Predecessors& before = {});
 
   /// Begins a round of copying.
   void follow(const Manifest& manifest) { begin_round(manifest, CopyRounds::kPieceBytes); }
@@ -115,7 +115,7 @@ class Attempt {
   AttemptOptions options_;
   std::vector<caf::actor> tasks_;
   std::set<caf::actor_addr> alive_;
-  TaskOptions common_;
+  JobSettings settings_;
   std::size_t storing_bytes_ = 0;  // of each task
   std::vector<bool> fresh_;
   std::vector<caf::actor> staying_;  // until they are adopted

@@ -253,7 +253,7 @@ class Worker {
       if (!disk) return tell_node(wire::WorkerFailed{disk.error().message, true, "", *disk.error().details});
       options_.disk = std::move(disk).or_throw();
     }
-    alignment_limit_ = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms));
+    settings_ = {.checkpointed = true, .alignment_limit = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms)), .state = plan_->state, .disk = options_.disk, .memory = options_.memory};
     shadow_ = assign.shadow;
     host_ = assign.host;
     self_->send(options_.door, message::ExpectCallers{});
@@ -340,14 +340,8 @@ class Worker {
                              options_.node, board_};
     writer_ = self_->spawn<caf::monitored>(part_writer_actor, std::move(writer));
     attempt_ = std::make_unique<Attempt>(self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_});
-    TaskOptions common;
-    common.checkpointed = true;
-    common.isolating = deploy_->isolating;
-    common.alignment_limit = alignment_limit_;
-    common.state = plan_->state;
-    common.disk = options_.disk;
-    common.memory = options_.memory;
-    attempt_->spawn(here_, common, std::exchange(options_.predecessors, {}));
+    settings_.isolating = deploy_->isolating;
+    attempt_->spawn(here_, settings_, std::exchange(options_.predecessors, {}));
     if (const caf::actor before = std::exchange(options_.spawned_by, nullptr)) self_->send(before, KeepTasks{attempt_->staying()});
   }
 
@@ -558,7 +552,7 @@ class Worker {
   std::shared_ptr<const Plan> plan_;
   std::string series_;  // of Weir, that its code needs
   std::string host_;    // at which other processes reach this one
-  Duration alignment_limit_{1000};
+  JobSettings settings_;
   std::optional<wire::Deploy> deploy_;
   std::vector<bool> here_;               // of all tasks of the plan
   std::shared_ptr<JobBoard> board_;

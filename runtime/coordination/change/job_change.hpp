@@ -22,6 +22,7 @@
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
 #include <weir/coordination/cluster_node.hpp>
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/dataflow/backfill_records.hpp>
 #include <weir/record/note.hpp>
 
@@ -43,7 +44,7 @@ struct JobPlan {
   std::map<std::string, double> limits;            // of sources: records a second
   std::set<std::string> paused;                    // sources
   std::optional<Duration> checkpoint_interval;
-  Duration alignment_limit{1000};
+  Duration alignment_limit = kDefaultAlignmentLimit;
   std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // as PlanOptions has them
   std::map<std::string, std::string> branches = {};             // sinks that were attached, and the stream that each reads
   std::uint32_t autoscale = 0;                                  // the most tasks that it gives an operator by itself; 0: it does not

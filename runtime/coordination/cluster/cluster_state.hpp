@@ -27,6 +27,7 @@
 #include <weir/coordination/job_outcome.hpp>
 #include <weir/coordination/restart_policy.hpp>
 #include <weir/coordination/stored_entries.hpp>
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/dataflow/element.hpp>
 #include <weir/state/key_group.hpp>
 #include <weir/state/manifest.hpp>
@@ -47,7 +48,7 @@ struct JobSpec {
   std::uint32_t key_groups = kDefaultKeyGroups;
   std::optional<Duration> checkpoint_interval;
   RestartOptions restart;
-  Duration alignment_limit{1000};
+  Duration alignment_limit = kDefaultAlignmentLimit;
   std::uint32_t retained = 2;     // complete checkpoints
   std::uint32_t replication = 2;  // nodes that keep each part of a checkpoint, if there are as many
   std::string from_savepoint;     // empty: start from the beginning

@@ -33,6 +33,7 @@
 #include <weir/dataflow/credit.hpp>
 #include <weir/dataflow/input_gate.hpp>
 #include <weir/dataflow/job_services.hpp>
+#include <weir/dataflow/job_settings.hpp>
 #include <weir/dataflow/loop_end.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/output_edge.hpp>
@@ -42,12 +43,10 @@
 #include <weir/dataflow/task_disk.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/dataflow/task_wait.hpp>
-#include <weir/state/state_backend.hpp>
 
 namespace weir {
 
 class LateRecords;
-class MemoryLimit;
 class TaskMeter;
 struct TimeState;
 namespace wire {
@@ -79,23 +78,17 @@ class TaskEnvironment : public JobServices {
   virtual Waker waker() = 0;
 };
 
-struct TaskOptions {
+/// The job's settings, and the task's position in the plan.
+struct TaskOptions : JobSettings {
+  TaskOptions() = default;
+  explicit TaskOptions(const JobSettings& job) : JobSettings(job) {}
+
   std::uint32_t task = 0;
   std::uint32_t parallelism = 1;
   AttemptId attempt;
   std::uint32_t key_groups = kDefaultKeyGroups;
-  bool checkpointed = false;
-  bool isolating = false;            // batches of one record, so that a failing record can be named
-  Duration alignment_limit{1000};    // after which a barrier overtakes
-  CreditOptions credit;
   std::vector<std::string> drop_state;  // as PlanOptions has it
   std::vector<KeyGroup> cuts = {};      // as KeyRanges has them
-  StateBackend state = {};
-  std::shared_ptr<StateDisk> disk = {};      // if that uses one; owned with the other tasks of the process
-  std::shared_ptr<MemoryLimit> memory = {};  // if the process has one; owned likewise
-
-  bool temporary_checkpoints = false;  // they are lost with the process
-  bool flushes = false;                // see graph/acknowledged_input.hpp
 };
 
 /// What a task remembers beside its operators' state.

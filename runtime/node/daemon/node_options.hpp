@@ -18,6 +18,7 @@
 #include <weir/base/address.hpp>
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/state/deletion_delay.hpp>
 
 namespace weir {
@@ -48,7 +49,7 @@ struct WorkerLimits {
 struct CheckpointDefaults {
   Duration interval{10'000};
   std::uint32_t retained = 2;
-  Duration alignment_limit{1000};
+  Duration alignment_limit = kDefaultAlignmentLimit;
   std::uint64_t store_bytes = 0;   // the most that a job's may take on a node; 0: what the disk holds
   std::string dir = {};            // the URL that checkpoints are uploaded to; empty: none
   std::string publish_after = "checkpoint";

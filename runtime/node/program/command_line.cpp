@@ -32,7 +32,7 @@ struct EngineText {
   std::string state;
   std::string state_memory;
   std::string worker_memory;
-  std::string alignment_limit = "1s";
+  std::string alignment_limit = to_text(kDefaultAlignmentLimit);
   std::string restart_delay = "100ms";
   bool resume = false;
   bool start_over = false;
@@ -117,7 +117,7 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) {
     text.interval_given = true;
   });
-  option("alignment-limit", text.alignment_limit, "TIME [1s]", "alignment time after which a checkpoint becomes unaligned");
+  option("alignment-limit", text.alignment_limit, "TIME [" + to_text(kDefaultAlignmentLimit) + "]", "alignment time after which a checkpoint becomes unaligned");
   option("retain", run.job.retained, "N [" + std::to_string(run.job.retained) + "]", "complete checkpoints to keep")
       ->check(whole_number(1, kMostRetained));
   flag("resume", text.resume, "continue from the newest checkpoint in --state-dir");

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <weir/coordination/restore.hpp>
+#include <weir/dataflow/alignment_limit.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/graph/plan.hpp>
 
@@ -35,7 +36,7 @@ class JobSide {
 
 struct AttemptOptions {
   CreditOptions credit;
-  Duration alignment_limit{1000};
+  Duration alignment_limit = kDefaultAlignmentLimit;
   bool isolating = false;
   std::shared_ptr<StateDisk> disk = {};  // owned with the tasks; null: state stays in memory
 };
