@@ -267,8 +267,8 @@ class Job final : private ChangeEnvironment {
   void announce_upload() {
     if (options_.job.temporary_checkpoints) return attempt_->tell_all(published_.by_all());
     if (!options_.job.uploader || options_.job.publish_after == PublishAfter::Upload) return;
-    attempt_->tell_all(message::Uploaded{.checkpoint = std::max(initial_savepoint_, options_.job.uploader->status().checkpoint),
-                                         .token = options_.job.fencing_token});
+    attempt_->tell_all(message::Fence{options_.job.fencing_token});
+    attempt_->tell_all(message::Uploaded{std::max(initial_savepoint_, options_.job.uploader->status().checkpoint)});
   }
   bool tasks_can_acknowledge() const {
     const bool retires = supervisor_.phase() == Phase::Stopping && attempt_ && next_;

@@ -14,19 +14,19 @@ class PublishedCheckpoints {
 
   /// Returns true if by_all() has advanced.
   bool add(const message::Completed& completed) {
-    message::Uploaded& task = tasks_.at(completed.task);
+    message::Published& task = tasks_.at(completed.task);
     task = {std::max(task.checkpoint, completed.checkpoint), std::max(task.flushed, completed.flushed)};
-    const message::Uploaded before = by_all_;
-    by_all_.checkpoint = std::ranges::min(tasks_, {}, &message::Uploaded::checkpoint).checkpoint;
-    by_all_.flushed = std::ranges::min(tasks_, {}, &message::Uploaded::flushed).flushed;
+    const message::Published before = by_all_;
+    by_all_.checkpoint = std::ranges::min(tasks_, {}, &message::Published::checkpoint).checkpoint;
+    by_all_.flushed = std::ranges::min(tasks_, {}, &message::Published::flushed).flushed;
     return by_all_.checkpoint != before.checkpoint || by_all_.flushed != before.flushed;
   }
 
-  const message::Uploaded& by_all() const { return by_all_; }
+  const message::Published& by_all() const { return by_all_; }
 
  private:
-  std::vector<message::Uploaded> tasks_;
-  message::Uploaded by_all_{0, 0};
+  std::vector<message::Published> tasks_;
+  message::Published by_all_;
 };
 
 }  // namespace weir

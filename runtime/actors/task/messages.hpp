@@ -76,13 +76,19 @@ struct Complete {
   CheckpointId checkpoint;
 };
 
-/// To a task of a job that uploads its checkpoints, before the first Complete and after each upload. If checkpoints are
-/// temporary, their publication by all tasks takes the place of the upload.
+/// To a task of a job that uploads its checkpoints, before the first Complete and after each upload.
 struct Uploaded {
   static constexpr CheckpointId kNoUploads = ~CheckpointId{0};
-  CheckpointId checkpoint = 0;        // the newest one in the object store, or 0
-  CheckpointId flushed = kNoUploads;  // no input after this one may be acknowledged; see Task::last_flushed()
-  FencingToken token = {};
+  CheckpointId checkpoint = 0;  // the newest one in the object store, or 0
+};
+/// To the same tasks, before Uploaded.
+struct Fence {
+  FencingToken token;
+};
+/// To a task of a job with temporary checkpoints, before the first Complete and whenever all tasks have published another one.
+struct Published {
+  CheckpointId checkpoint = 0;
+  CheckpointId flushed = 0;  // no input after this one may be acknowledged; see Task::last_flushed()
 };
 struct Abandon {
   CheckpointId checkpoint;
@@ -242,6 +248,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Credit)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Trigger)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Complete)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Uploaded)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Fence)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Published)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Abandon)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Run)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Tick)

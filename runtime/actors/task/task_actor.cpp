@@ -81,7 +81,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   /// A source first acknowledges its input, which needs the upload. Otherwise a broker would deliver it to the successor again.
   void retire() {
     if (retirement_ == Retirement::Done) return;
-    if (retirement_ == Retirement::No && acknowledges_ && !failed_ && uploaded_ < complete_) {
+    if (retirement_ == Retirement::No && acknowledges_ && !failed_ && durable_ < complete_) {
       retirement_ = Retirement::AwaitsUpload;
       self_->delayed_send(self_, kRetirementTimeout, message::Retire{});
       return;
@@ -205,10 +205,16 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     with_task([&](Task& task) { task.on_trigger(barrier); });
   }
 
-  void uploaded(const message::Uploaded& uploaded) {
-    uploaded_ = uploaded.checkpoint;
-    all_flushed_ = uploaded.flushed;
-    token_ = uploaded.token;
+  void fence(const FencingToken& token) { token_ = token; }
+
+  void published(const message::Published& published) {
+    all_flushed_ = published.flushed;
+    on_durable(published.checkpoint);
+  }
+
+  /// The input up to this checkpoint will not be needed again, even if this machine is lost.
+  void on_durable(CheckpointId checkpoint) {
+    durable_ = checkpoint;
     if (!acknowledges_) return;
     still_publishing_ = false;
     with_task([&](Task& task) {
@@ -217,7 +223,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
       if (still_publishing_) publishing_.push_back(last_checkpoint_);
       else completed(last_checkpoint_);
     });
-    if (retirement_ == Retirement::AwaitsUpload && uploaded_ >= complete_) retire();
+    if (retirement_ == Retirement::AwaitsUpload && durable_ >= complete_) retire();
   }
 
   void wake() {
@@ -309,7 +315,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     self_->send(options_.job, message::Finished{options_.number});
   }
   void completed(CheckpointId checkpoint) {
-    const bool awaits_upload = acknowledges_ && checkpoint == last_checkpoint_ && uploaded_ < checkpoint;
+    const bool awaits_upload = acknowledges_ && checkpoint == last_checkpoint_ && durable_ < checkpoint;
     end_awaits_upload_ = end_awaits_upload_ || awaits_upload;
     if (awaits_upload && !options_.task.temporary_checkpoints) return;
     reporter_.report(*task_);  // whoever hears this looks at the figures next
@@ -327,13 +333,13 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   void still_publishing() override { still_publishing_ = true; }
   CheckpointId acknowledgeable(CheckpointId complete) override {
     acknowledges_ = true;
-    return std::min({complete, uploaded_, all_flushed_});
+    return std::min({complete, durable_, all_flushed_});
   }
   CheckpointId reportable(CheckpointId complete) override {
     if (options_.task.temporary_checkpoints) return acknowledgeable(complete);  // the next run may start at the reported position
-    return uploaded_ != 0 || complete == last_checkpoint_ ? complete : 0;
+    return durable_ != 0 || complete == last_checkpoint_ ? complete : 0;
   }
-  bool has_uploads() const override { return uploaded_ != message::Uploaded::kNoUploads && !options_.task.temporary_checkpoints; }
+  bool has_uploads() const override { return durable_ != message::Uploaded::kNoUploads && !options_.task.temporary_checkpoints; }
   void report_change(const ChangeReport& report) override { self_->send(options_.job, report); }
   bool request_checkpoint() override {
     if (!options_.writer) return false;
@@ -472,7 +478,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
   bool still_publishing_ = false;
   CheckpointId complete_ = 0;
-  CheckpointId uploaded_ = message::Uploaded::kNoUploads;
+  CheckpointId durable_ = message::Uploaded::kNoUploads;
   CheckpointId all_flushed_ = message::Uploaded::kNoUploads;
   PendingSnapshots<CheckpointId> flushes_;
   FencingToken token_;
@@ -499,7 +505,9 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Wake&) { shell->wake(); },
       [shell](const message::Measure&) { shell->measure(); },
       [shell](const message::Trigger& trigger) { shell->trigger(trigger); },
-      [shell](const message::Uploaded& uploaded) { shell->uploaded(uploaded); },
+      [shell](const message::Uploaded& uploaded) { shell->on_durable(uploaded.checkpoint); },
+      [shell](const message::Fence& fence) { shell->fence(fence.token); },
+      [shell](const message::Published& published) { shell->published(published); },
       [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },
       [shell](message::Setup& setup) { shell->setup(setup); },

@@ -121,9 +121,9 @@ class Worker {
       if (attempt_) attempt_->tell_all(message::CutComplete{m.checkpoint});
     });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
-    message::on<wire::JobEpoch>(packet, [&](const auto& m) { token_ = {m.job, m.epoch}; });
+    message::on<wire::JobEpoch>(packet, [&](const auto& m) { attempt_->tell_all(message::Fence{{m.job, m.epoch}}); });
     message::on<wire::Uploaded>(packet,
-                                [&](const auto& m) { attempt_->tell_all(message::Uploaded{.checkpoint = m.checkpoint, .token = token_}); });
+                                [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
     message::on<wire::ReportWorker>(packet, [&](const auto& m) { on_report(m); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
@@ -574,7 +574,6 @@ class Worker {
   std::set<std::uint32_t> finished_;     // tasks
   CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
-  FencingToken token_;
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;
   bool backfills_ = false;
