@@ -4,14 +4,10 @@
 #include <map>
 #include <set>
 
-#include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/task_services.hpp>
-#include <weir/graph/keyed_sinks.hpp>
 
 namespace weir {
 namespace {
-
-constexpr Duration kImpliedInterval{1000};  // the default flush interval of Flink's JDBC sink
 
 class CommitGroupHead final : public Operator {
  public:
@@ -95,14 +91,6 @@ const GraphEdge& final_edge(const JobGraph& graph, const GraphEdge& edge) {
   // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the edge belongs to the graph
   if (!graph.nodes[edge.to].heads_commit_group) return edge;
   return *std::ranges::find_if(graph.edges, [&](const GraphEdge& next) { return next.from == edge.to && next.port == edge.input; });
-}
-
-std::optional<Duration> implied_checkpoint_interval(const JobGraph& graph) {
-  if (std::ranges::count(graph.nodes, Acknowledges::Always, &GraphNode::acknowledges) > 0) return kImpliedInterval;
-  if (needs_consistent_barriers(graph)) return kImpliedInterval;
-  const auto needs_checkpoints = [](const GraphNode& node) { return node.commit_group || node.name.starts_with(kViewPrefix); };
-  if (!keeps_transactions_whole(graph) || std::ranges::none_of(graph.nodes, needs_checkpoints)) return std::nullopt;
-  return kImpliedInterval;
 }
 
 }  // namespace weir

@@ -7,8 +7,6 @@
 // The sinks keep their names, their state and their outputs, so to a restore this is only a change of their parallelism. Pure.
 #pragma once
 
-#include <optional>
-
 #include <weir/graph/job_graph.hpp>
 
 namespace weir {
@@ -20,8 +18,5 @@ void join_commit_groups(JobGraph& graph);
 
 /// Returns the edge that delivers the records of `edge` to the operator for which the job's author meant them.
 const GraphEdge& final_edge(const JobGraph& graph, const GraphEdge& edge);
-
-/// The checkpoint interval for a job that has none, if it needs checkpoints to keep transactions whole or to acknowledge its input.
-std::optional<Duration> implied_checkpoint_interval(const JobGraph& graph);
 
 }  // namespace weir

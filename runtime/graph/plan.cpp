@@ -221,6 +221,8 @@ Plan Plan::make(JobGraph graph, const PlanOptions& options) {
   Plan plan;
   plan.graph = std::move(graph);
   plan.options = options;
+  plan.whole_transactions = keeps_transactions_whole(plan.graph);
+  plan.whole_updates = needs_consistent_barriers(plan.graph);
   Planner(plan).run();
   return plan;
 }
@@ -288,8 +290,8 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
     node.ports = std::move(ports[index]);
     node.keeps_time_open = graph.keeps_time_open && graph.nodes[ids[index]].kind == GraphNode::Kind::Operator;
     node.assigns_times = graph.nodes[ids[index]].times == GraphNode::Times::Given;
-    node.whole_transactions = keeps_transactions_whole(graph);
-    node.whole_updates = needs_consistent_barriers(graph);
+    node.whole_transactions = whole_transactions;
+    node.whole_updates = whole_updates;
     node.in_commit_group = node.whole_transactions && graph.nodes[ids[index]].commit_group.has_value();
     const KeyRanges keys = ranges(tasks[task].vertex);
     node.inputs = inputs_of_node(graph, ids[index], {1, keys.tasks, keys.groups, keys.cuts});

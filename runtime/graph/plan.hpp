@@ -68,6 +68,9 @@ struct Plan {
   std::vector<std::uint32_t> rebalanced = {};  // edges of the graph that were written as forward ones
   StateBackend state = {};                     // of a job on a cluster
 
+  bool whole_transactions = false;  // as in TaskNode
+  bool whole_updates = false;  // likewise
+
   /// Validates and plans. Throws Failure when the graph is at fault.
   static Plan make(JobGraph graph, const PlanOptions& options);
 

@@ -26,7 +26,7 @@ void add_committer(JobGraph& graph, const std::vector<NodeId>& sinks) {
   GraphNode committer;
   // Reordering the sinks must not rename the committer's state.
   const auto name_of_sink = [&](NodeId sink) { return graph.nodes[sink].name; };
-  committer.name = name_of_sink(std::ranges::min(sinks, {}, name_of_sink)) + " committer";
+  committer.name = committer_name(name_of_sink(std::ranges::min(sinks, {}, name_of_sink)));
   while (std::ranges::count(graph.nodes, committer.name, &GraphNode::name) > 0) committer.name += "'";
   committer.kind = GraphNode::Kind::Sink;
   committer.parallelism = committer.most_parallelism = 1;

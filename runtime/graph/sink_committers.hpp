@@ -29,5 +29,7 @@ struct FactoryWithCommitter {
 void add_committers(JobGraph& graph);
 
 bool is_committer(const GraphNode& node);
+/// A shared committer is named after the first of its sinks in alphabetical order.
+inline std::string committer_name(const std::string& sink) { return sink + " committer"; }
 
 }  // namespace weir

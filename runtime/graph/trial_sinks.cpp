@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/graph/sink_committers.hpp>
 
 namespace weir {
 namespace {
@@ -18,7 +19,7 @@ std::vector<std::string> rename_trial_sinks(JobGraph& graph) {
   for (GraphNode& node : graph.nodes) {
     if (node.kind != GraphNode::Kind::Sink || node.name.starts_with(kViewPrefix)) continue;
     replaced.push_back(node.name);
-    replaced.push_back(node.name + " committer");  // see sink_committers.hpp
+    replaced.push_back(committer_name(node.name));
     node.name += kTrialSinkSuffix;
   }
   return replaced;

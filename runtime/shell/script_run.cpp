@@ -11,7 +11,7 @@
 #include <weir/cli/printable.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/dataflow/kept_view.hpp>
-#include <weir/graph/commit_groups.hpp>
+#include <weir/graph/implied_checkpoints.hpp>
 #include <weir/graph/trial_sinks.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>

@@ -19,7 +19,7 @@
 #include <weir/base/terminal.hpp>
 #include <weir/base/version.hpp>
 #include <weir/graph/acknowledged_input.hpp>
-#include <weir/graph/commit_groups.hpp>
+#include <weir/graph/implied_checkpoints.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/node/admin_port.hpp>

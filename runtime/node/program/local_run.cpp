@@ -6,7 +6,7 @@
 #include <weir/base/ignored_signal.hpp>
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
-#include <weir/graph/commit_groups.hpp>
+#include <weir/graph/implied_checkpoints.hpp>
 #include <weir/node/state_directory.hpp>
 #include <weir/node/temporary_state_directory.hpp>
 

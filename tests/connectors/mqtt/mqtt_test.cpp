@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include <weir/graph/commit_groups.hpp>
+#include <weir/graph/implied_checkpoints.hpp>
 #include <weir/mqtt/mqtt.hpp>
 #include <weir/mqtt/topic_filter.hpp>
 #include <weir/operators/pipeline.hpp>
