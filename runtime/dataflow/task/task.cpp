@@ -58,7 +58,7 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   auto channels = mapped(input_specs_, &TaskInput::channel);
   InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element, InputGate::Age age) {
     if (!options_.checkpointed || !belongs_to_state(element)) return;
-    recorded_.push_back(in_flight_chunk((age == InputGate::Age::Dealt ? "dealt:" : "in:") + input_specs_[channel].label, element));
+    snapshotter_.record((age == InputGate::Age::Dealt ? "dealt:" : "in:") + input_specs_[channel].label, element);
   });
   gate.continue_from(gate_);
   gate_ = std::move(gate);
@@ -86,7 +86,7 @@ void Task::on_element(std::uint32_t channel, Element element) {
   const bool cuts = barrier != nullptr || std::holds_alternative<End>(element);
   if (barrier != nullptr) await(*barrier);
   gate_.enqueue(channel, std::move(element));
-  if (snapshot_) store_recorded(snapshot_->barrier.checkpoint);
+  if (snapshot_) snapshotter_.store_recorded();
   if (!cuts) return;
   overtake_if_due();
   check_snapshot_done();
@@ -207,7 +207,7 @@ bool Task::step_on_disk() {
 }
 
 bool Task::step() {
-  const bool wrote = lap_ns_ >= snapshot_due_ns_ && step_snapshot();
+  const bool wrote = snapshotter_.has_priority(lap_ns_) && step_snapshot();
   overdrawn_ = 0;
   const bool worked = step_work();
   overdrawn_.reset();

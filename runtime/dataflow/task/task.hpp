@@ -32,7 +32,6 @@
 
 #include <weir/dataflow/credit.hpp>
 #include <weir/dataflow/input_gate.hpp>
-#include <weir/dataflow/job_services.hpp>
 #include <weir/dataflow/job_settings.hpp>
 #include <weir/dataflow/loop_end.hpp>
 #include <weir/dataflow/operator.hpp>
@@ -41,7 +40,10 @@
 #include <weir/dataflow/source_limit.hpp>
 #include <weir/dataflow/source_transactions.hpp>
 #include <weir/dataflow/task_disk.hpp>
+#include <weir/dataflow/task_environment.hpp>
 #include <weir/dataflow/task_parts.hpp>
+#include <weir/dataflow/task_restorer.hpp>
+#include <weir/dataflow/task_snapshotter.hpp>
 #include <weir/dataflow/task_wait.hpp>
 
 namespace weir {
@@ -52,31 +54,6 @@ struct TimeState;
 namespace wire {
 enum class CheckpointPhase : std::uint8_t;
 }  // namespace wire
-
-/// What a task asks of the world. Implemented by the task actor and by the simulator.
-class TaskEnvironment : public JobServices {
- public:
-  virtual void send(std::uint32_t edge, std::uint32_t channel, Element element) = 0;
-  virtual void grant(std::uint32_t channel, const Grant& grant) = 0;
-  /// In the middle of an operator's call that emits very much: blocks until it has called on_grant(). False when it cannot wait any
-  /// longer; the results then wait in memory.
-  virtual bool await_credit() { return false; }
-  virtual void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) = 0;
-  /// Whether more may be stored now; if not, the task is run again when that has changed. Frozen state waits meanwhile; what
-  /// was recorded of channels is stored all the same.
-  virtual bool may_store() const { return true; }
-  virtual void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) = 0;
-  /// False if the environment cannot start a checkpoint.
-  virtual bool request_checkpoint() { return false; }
-  /// Whether the job uploads its checkpoints.
-  virtual bool has_uploads() const { return false; }
-  virtual void finished() = 0;
-  virtual ProcessingTime now() const = 0;
-  /// A steady reading in nanoseconds, for measuring only.
-  virtual std::int64_t ticks_ns() const = 0;
-  virtual void wake_at(ProcessingTime time) = 0;
-  virtual Waker waker() = 0;
-};
 
 /// The job's settings, and the task's position in the plan.
 struct TaskOptions : JobSettings {
@@ -89,12 +66,6 @@ struct TaskOptions : JobSettings {
   std::uint32_t key_groups = kDefaultKeyGroups;
   std::vector<std::string> drop_state;  // as PlanOptions has it
   std::vector<KeyGroup> cuts = {};      // as KeyRanges has them
-};
-
-/// What a task remembers beside its operators' state.
-struct TaskMeta {
-  EventTime watermark = EventTime::min();
-  bool finished = false;
 };
 
 /// What a task was doing, for messages.
@@ -207,9 +178,7 @@ class Task {
   struct Transactions;
   struct Snapshot {
     Barrier barrier;
-    SnapshotMode mode = SnapshotMode::Full;
     ProcessingTime due;  // from when on its barrier overtakes
-    bool written = false;
   };
 
   /// The next checkpoint, of which the task has heard.
@@ -248,8 +217,6 @@ class Task {
   void restore_channels();
   bool holds() const { return held_at_ > released_; }
   void greet_receivers();
-  void restore_element(std::uint32_t channel, Element element, InputGate::Age age);
-  std::vector<BatchPtr> as_processed(BatchPtr batch) const;
   void take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks);
   void restore_meta();
   void restore_watermark(EventTime time);
@@ -310,7 +277,7 @@ class Task {
   bool stores_postponed(const Barrier& barrier) const;
   bool passes_postponed(const Barrier& barrier) const;
   bool overdraws() const;
-  void store_postponed(CheckpointId checkpoint);
+  void store_postponed();
   bool overloaded() const;
   bool would_delay_switch();
   void rest_if_slow(const Barrier& barrier);
@@ -319,7 +286,6 @@ class Task {
   void overtake_if_due();
   void overtake_downstream_if_due();
   bool barrier_waits_downstream() const;
-  void store_recorded(CheckpointId checkpoint);
   void overtake(std::uint32_t edge, const Barrier& barrier);
   void track_transactions();
   SourceConsistency source_consistency() const;
@@ -340,6 +306,7 @@ class Task {
   std::vector<TaskOutput> output_specs_;
   std::vector<std::unique_ptr<Context>> contexts_;
   TaskDisk disk_;
+  TaskSnapshotter snapshotter_{environment_};
   std::shared_ptr<const bool> memory_claim_;  // see MemoryLimit
   std::uint64_t step_bytes_ = 0;              // that this step has taken and sent, as far as they are known
   InputGate gate_{{}, nullptr};
@@ -363,7 +330,6 @@ class Task {
   bool was_finished_ = false;                // in the run restored from, and nothing has come since
   std::optional<LoopEnd> loop_;              // at the head of a loop
   std::optional<Probe> held_probe_;          // to be sent when all operators are drained
-  std::vector<StateChunk> recorded_;         // by the gate, for the checkpoint that it reports or has reported
   std::optional<Barrier> trigger_;
   std::optional<Snapshot> snapshot_;
   bool last_snapshot_ = false;               // while operators prepare for the one that the job ends with
@@ -380,7 +346,6 @@ class Task {
   TaskMetrics metrics_;
   std::deque<Postponed> postponed_;       // in the order in which operators get it
   std::optional<std::size_t> overdrawn_;  // records that this step emitted without room; empty where the task must not wait
-  std::int64_t snapshot_due_ns_ = 0;      // until then other work goes before the snapshot
   CheckpointId held_at_ = 0;
   CheckpointId released_ = 0;
   bool rewired_ = false;      // and has not run since

@@ -103,13 +103,12 @@ bool Task::overdraws() const {
 }
 
 /// Stores postponed records as in flight to their operators. Watermarks among them are sent again after a restore.
-void Task::store_postponed(CheckpointId checkpoint) {
+void Task::store_postponed() {
   const std::string task = ":" + std::to_string(options_.task);
   for (Postponed& one : postponed_) {
     if (!one.batch) continue;
     Element element = std::move(one.batch);
-    environment_.store(checkpoint, 0,
-                       in_flight_chunk(std::string("in:").append(nodes_[one.node].input_label).append(task).append(task), element));
+    snapshotter_.store(std::string("in:").append(nodes_[one.node].input_label).append(task).append(task), element);
     one.batch = take_batch(element);
   }
 }
@@ -130,7 +129,7 @@ void Task::overtake_downstream_if_due() {
 void Task::overtake(std::uint32_t edge, const Barrier& barrier) {
   edges_[edge]->overtake(barrier, [&](std::uint32_t channel, const Element& element) {
     if (!options_.checkpointed || !belongs_to_state(element)) return;
-    environment_.store(barrier.checkpoint, 0, in_flight_chunk("out:" + output_specs_[edge].labels[channel], element));
+    snapshotter_.store("out:" + output_specs_[edge].labels[channel], element);
   });
 }
 

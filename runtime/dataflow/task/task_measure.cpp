@@ -37,7 +37,7 @@ TimeState Task::waiting_state() const {
   const TaskNode& head = nodes_.front();
   if (wait_ == TaskWait::Operator && (writes_records(head) || head.op->capacity_in_use() > 0)) return {Kind::Server};
   if (source_ != nullptr && awaits_server_ && !holds() && !rest_) return {Kind::Server};
-  return {snapshot_ && !snapshot_->written && !environment_.may_store() ? Kind::Disk : Kind::Idle};
+  return {snapshotter_.is_writing() && !environment_.may_store() ? Kind::Disk : Kind::Idle};
 }
 
 void Task::note_phase(CheckpointId checkpoint, wire::CheckpointPhase phase) {

@@ -25,6 +25,7 @@ void Task::make_contexts() {
     if (holds_changes || options_.state.covers(node.name.substr(backfill::prefix_size(node.name)))) scope.disk = options_.disk.get();
     contexts_.push_back(std::make_unique<Context>(*this, index, std::move(scope), std::move(node.restored)));
     disk_.add(contexts_.back()->state());
+    snapshotter_.add(contexts_.back()->state());
   }
   meta_ = &contexts_.front()->state().list<TaskMeta>(kTaskTable, ChunkKind::Union);
   feeds_watermarks_.resize(nodes_.size());
@@ -58,58 +59,24 @@ void Task::restore_channels() {
   // A source with splits is not silent before its first poll. Operators that track splits learn of it before an idle timeout can fire.
   if (dynamic_cast<PauseListener*>(source_) != nullptr) split_time(0, {});
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
-    std::vector<Element> elements = std::exchange(input_specs_[channel].restored, {});
-    for (std::size_t i = 0; i < elements.size(); ++i) {
-      restore_element(channel, std::move(elements[i]), i < input_specs_[channel].dealt ? InputGate::Age::Dealt : InputGate::Age::Ordinary);
-    }
+    uncredited_[channel] += TaskRestorer(options_).fill_channel(gate_, channel, input_specs_[channel]);
   }
   last_consumed_ns_ = environment_.ticks_ns();
 }
 
-void Task::restore_element(std::uint32_t channel, Element element, InputGate::Age age) {
-  if (!is_batch(element)) return gate_.restore(channel, std::move(element));
-  for (BatchPtr& batch : as_processed(std::move(std::get<BatchPtr>(element)))) {
-    ++uncredited_[channel];
-    gate_.restore(channel, std::move(batch), age);
-  }
-}
-
-/// A restored batch, or when a failing record is searched, its records one by one.
-std::vector<BatchPtr> Task::as_processed(BatchPtr batch) const {
-  if (options_.isolating) return in_parts(std::move(batch), 1);
-  std::vector<BatchPtr> whole;
-  whole.push_back(std::move(batch));
-  return whole;
-}
-
 /// Records that were in flight to an operator behind the head. Those for operators further down the chain are older.
 void Task::take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks) {
-  for (const StateChunk& chunk : chunks) {
-    if (chunk.kind != ChunkKind::InFlight) continue;
-    WEIR_CHECK(node > 0 && nodes_[node].input_type, "in-flight records were restored to the head of a task:", chunk.table);
-    Element element = in_flight_element(chunk, *nodes_[node].input_type);
-    if (!is_batch(element)) continue;
-    for (BatchPtr& batch : as_processed(std::move(std::get<BatchPtr>(element)))) {
-      const auto place = std::ranges::partition_point(postponed_, [&](const Postponed& one) { return one.node >= node; });
-      postponed_.insert(place, {node, nodes_[node].input, std::move(batch), {}});
-    }
+  for (BatchPtr& batch : TaskRestorer(options_).take_in_flight(nodes_[node], chunks)) {
+    const auto place = std::ranges::partition_point(postponed_, [&](const Postponed& one) { return one.node >= node; });
+    postponed_.insert(place, {node, nodes_[node].input, std::move(batch), {}});
   }
-  std::erase_if(chunks, [](const StateChunk& chunk) { return chunk.kind == ChunkKind::InFlight; });
 }
 
-/// The watermark and the end of the run restored from: the least that any task of it had reached.
 void Task::restore_meta() {
-  std::vector<TaskMeta>& metas = *meta_;
-  if (metas.empty()) return;
-  EventTime watermark = EventTime::max();
-  was_finished_ = true;
-  for (const TaskMeta& meta : metas) {
-    watermark = std::min(watermark, meta.watermark);
-    was_finished_ &= meta.finished;
-  }
-  metas.clear();
-  // Sources that had ended may have more now. If they have not, the end of time comes again.
-  if (watermark == EventTime::max() && (was_finished_ || nodes_.front().keeps_time_open)) watermark = EventTime::min();
+  const std::optional<TaskMeta> resumed = TaskRestorer::resume_point(std::exchange(*meta_, {}), nodes_.front());
+  if (!resumed) return;
+  was_finished_ = resumed->finished;
+  const EventTime watermark = resumed->watermark;
   restore_watermark(watermark);
   if (watermark != EventTime::min() && !source_) head_watermark_ = watermark;  // what it had not fired is still to do
 }

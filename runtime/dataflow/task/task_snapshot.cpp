@@ -3,17 +3,18 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/dataflow/in_flight.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/state/state_disk.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kSnapshotBudget = 2048;  // entries per step: some tens of microseconds
-constexpr std::int64_t kWorkPerSnapshot = 3;   // while there is other work, a snapshot gets a quarter of the task's time
-
 bool is_view(const TaskNode& node) { return node.name.starts_with(kViewPrefix); }
+
+void count_snapshot_step(TaskMetrics& metrics, std::int64_t spent_ns) {
+  metrics.snapshot_ns += static_cast<std::uint64_t>(spent_ns);
+  metrics.longest_pause_ns = std::max(metrics.longest_pause_ns, static_cast<std::uint64_t>(spent_ns));
+}
 
 }  // namespace
 
@@ -46,11 +47,11 @@ void Task::on_abandoned(CheckpointId checkpoint) {
   if (trigger_ && trigger_->checkpoint <= checkpoint) trigger_.reset();
   if (transactions_ && transactions_->held_barrier && transactions_->held_barrier->checkpoint <= checkpoint) {
     transactions_->held_barrier.reset();
-    recorded_.clear();
+    snapshotter_.drop_recorded();
   }
   if (last_frozen_ <= checkpoint) written_at_end_.reset();
   if (snapshot_ && snapshot_->barrier.checkpoint <= checkpoint) {
-    for (auto& context : contexts_) context->state().discard();
+    snapshotter_.discard();
     snapshot_.reset();
     last_frozen_ = std::max(last_frozen_, checkpoint);
   }
@@ -66,8 +67,8 @@ void Task::snapshot(const Barrier& barrier) {
   if (trigger_ && trigger_->checkpoint <= barrier.checkpoint) trigger_.reset();
   if (snapshot_) on_abandoned(snapshot_->barrier.checkpoint);
   note_phase(barrier.checkpoint, wire::CheckpointPhase::Writing);
-  const bool delta = barrier.mode != Barrier::Mode::Savepoint && barrier.parent != 0 && barrier.parent == last_frozen_;
-  snapshot_ = Snapshot{barrier, delta ? SnapshotMode::Delta : SnapshotMode::Full, due, !options_.checkpointed};
+  snapshot_ = Snapshot{barrier, due};
+  snapshotter_.begin(barrier, last_frozen_);
   if (transactions_) judge_snapshot();
   const bool drains = transactions_ && snapshot_->barrier.consistent;
   last_snapshot_ = barrier.afterwards == Barrier::Afterwards::End;
@@ -84,15 +85,13 @@ void Task::snapshot(const Barrier& barrier) {
   if (barrier.afterwards == Barrier::Afterwards::End) written_at_end_ = metrics_.records_written;
   if (barrier.afterwards == Barrier::Afterwards::Hold) held_at_ = barrier.checkpoint;
   rest_if_slow(barrier);
-  store_recorded(barrier.checkpoint);
+  snapshotter_.store_recorded();
   if (options_.checkpointed) {
-    store_postponed(barrier.checkpoint);
+    store_postponed();
     if (!snapshot_->barrier.consistent && std::ranges::any_of(nodes_, is_view))
-      environment_.store(barrier.checkpoint, 0, in_flight_chunk(kInconsistentMark, Watermark{EventTime::min()}));
+      snapshotter_.store(kInconsistentMark, Watermark{EventTime::min()});
     *meta_ = {meta()};
-    const bool changes_job = barrier.mode == Barrier::Mode::Switching || barrier.mode == Barrier::Mode::Draining;
-    const SnapshotTerms terms{barrier.checkpoint, barrier.base, std::max(last_complete_, barrier.base), !changes_job};
-    for (auto& context : contexts_) context->state().freeze(snapshot_->mode, terms);
+    snapshotter_.freeze(last_complete_);
   }
   for (std::uint32_t index = 0; index < edges_.size() && !finished_; ++index) {
     if (barrier.mode == Barrier::Mode::Overtaking && !edges_[index]->broadcasts()) {
@@ -102,9 +101,7 @@ void Task::snapshot(const Barrier& barrier) {
     }
   }
   overtake_downstream_if_due();
-  const auto spent = static_cast<std::uint64_t>(environment_.ticks_ns() - start);
-  metrics_.snapshot_ns += spent;
-  metrics_.longest_pause_ns = std::max(metrics_.longest_pause_ns, spent);
+  count_snapshot_step(metrics_, environment_.ticks_ns() - start);
   check_snapshot_done();
 }
 
@@ -115,35 +112,18 @@ TaskMeta Task::meta() const {
 }
 
 bool Task::step_snapshot() {
-  if (!snapshot_ || snapshot_->written || !environment_.may_store()) return false;
-  const std::int64_t start = environment_.ticks_ns();
-  bool written = true;
-  for (std::uint32_t index = 0; index < nodes_.size() && written; ++index) {
-    activate(index);
-    written = contexts_[index]->state().write_some(kSnapshotBudget, [&](StateChunk chunk) {
-      environment_.store(snapshot_->barrier.checkpoint, index, std::move(chunk));
-    });
-  }
-  const auto spent = static_cast<std::uint64_t>(environment_.ticks_ns() - start);
-  metrics_.snapshot_ns += spent;
-  metrics_.longest_pause_ns = std::max(metrics_.longest_pause_ns, spent);
-  snapshot_->written = written;
-  snapshot_due_ns_ = written || spent == 0 ? 0 : start + (1 + kWorkPerSnapshot) * static_cast<std::int64_t>(spent);
+  if (!snapshotter_.is_writing() || !environment_.may_store()) return false;
+  count_snapshot_step(metrics_, snapshotter_.write_some([this](std::uint32_t node) { activate(node); }));
   check_snapshot_done();
   return true;
 }
 
-void Task::store_recorded(CheckpointId checkpoint) {
-  for (StateChunk& chunk : recorded_) environment_.store(checkpoint, 0, std::move(chunk));
-  recorded_.clear();
-}
-
 void Task::check_snapshot_done() {
-  if (!snapshot_ || !snapshot_->written || gate_.recording() || barrier_waits_downstream()) return;
+  if (!snapshot_ || snapshotter_.is_writing() || gate_.recording() || barrier_waits_downstream()) return;
   const Snapshot done = *snapshot_;
   snapshot_.reset();
   note_phase(done.barrier.checkpoint, options_.checkpointed ? wire::CheckpointPhase::Storing : wire::CheckpointPhase::Done);
-  environment_.snapshot_done(done.barrier.checkpoint, done.mode);
+  environment_.snapshot_done(done.barrier.checkpoint, snapshotter_.mode());
 }
 
 }  // namespace weir
