@@ -125,7 +125,16 @@ auto Stream<T>::key_by(F key_of) const {
     const auto partitioner = [key_of](const EdgeShape& shape) {
       return make_as<Partitioner, KeyPartitioner<T, F>>(key_of, shape.key_groups, shape.cuts);
     };
-    return KeyedStream<T, F>(routed(routing_by_key(partitioner)), key_of);
+    Routing routing = routing_by_key(partitioner);
+    routing.key.type = &typeid(KeyOfResult<T, F>);
+    if constexpr (NamedRecord<T> && std::is_member_object_pointer_v<F>) {
+      for_each_field<T>([&](const auto& field) {
+        if constexpr (std::is_same_v<decltype(field.member), F>) {
+          if (field.member == key_of) routing.key.name = field.name;
+        }
+      });
+    }
+    return KeyedStream<T, F>(routed(std::move(routing)), key_of);
   } else {
     const auto nothing = [](const T&) { return 0; };
     return KeyedStream<T, decltype(nothing)>(*this, nothing);

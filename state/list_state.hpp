@@ -41,7 +41,7 @@ class ListState final : public Table {
     for (std::uint32_t row = 0; row < chunk.block.rows; ++row, ++seen_) {
       T item{};
       Codec<T>::read(in, 0, item);
-      if (all || number_of(item) % parallelism_ == task_) items.push_back(std::move(item));
+      if (all || seen_ % parallelism_ == task_) items.push_back(std::move(item));
     }
   }
 
@@ -55,12 +55,6 @@ class ListState final : public Table {
   std::size_t memory_bytes() const override { return items.capacity() * sizeof(T); }
 
  private:
-  /// A type can choose the task of an item, modulo the parallelism, by defining weir_task_of(). Other items are distributed round-robin.
-  std::uint64_t number_of([[maybe_unused]] const T& item) const {
-    if constexpr (requires { weir_task_of(item); }) return weir_task_of(item).value_or(seen_);
-    else return seen_;
-  }
-
   std::string name_;
   ChunkKind kind_;
   std::uint32_t task_;

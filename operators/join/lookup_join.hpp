@@ -24,6 +24,7 @@
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/stream.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/operators/waiting_records.hpp>
 
 namespace weir {
 
@@ -31,6 +32,21 @@ struct LookupProgress {
   bool loaded = false;
 };
 WEIR_LAZY_RECORD(LookupProgress, loaded);
+
+/// A record that waits for the table.
+template <class T>
+struct LookupRequest {
+  T record{};
+  EventTime time;
+  std::optional<std::uint64_t> split_number = {};  // as in Origin
+};
+template <class T>
+constexpr auto weir_fields(const LookupRequest<T>*) {
+  using Request = LookupRequest<T>;
+  return std::make_tuple(make_field("record", &Request::record), make_field("time", &Request::time), make_field("split_number", &Request::split_number));
+}
+template <class T>
+constexpr std::string_view weir_record_name(const LookupRequest<T>*) { return "LookupRequest"; }
 
 /// Rows that come for a table which is complete would be joined beside those that they are meant to replace.
 class SurplusRows {
@@ -66,7 +82,10 @@ class LookupJoin final : public ContextOperator {
     results_.open(context);
     const auto writer = context.task() == 0 ? Rows::Writer::Yes : Rows::Writer::No;
     rows_ = &context.state().declare("rows", std::make_unique<Rows>("rows", table_key_of_, writer));
-    waiting_ = &context.state().template list<std::pair<EventTime, T>>("waiting", ChunkKind::Split);
+    waiting_ = &WaitingRecords<LookupRequest<T>>::declare(context, "requests");
+    // Releases up to 0.21 stored the records in this list.
+    auto& earlier = context.state().template list<std::pair<EventTime, T>>("waiting", ChunkKind::Split);
+    for (auto& [time, record] : std::exchange(earlier, {})) waiting_->push_back({std::move(record), time});
     progress_ = &context.state().template list<LookupProgress>("progress", ChunkKind::Union);
     for (const LookupProgress& progress : *progress_) loaded_ = progress.loaded;  // the same in all tasks
     surplus_.open(context);
@@ -88,7 +107,7 @@ class LookupJoin final : public ContextOperator {
     idle_ = false;
     for (std::size_t i = 0; i < in.records.size(); ++i) {
       if (loaded_) join(in.records[i], in.times[i]);
-      else waiting_->emplace_back(in.times[i], in.records.take(i));
+      else waiting_->push_back({in.records.take(i), in.times[i], in.origin.split_number});
     }
     results_.flush();
   }
@@ -104,9 +123,7 @@ class LookupJoin final : public ContextOperator {
     stopped_ = reached != EventTime::max();
     if (stopped_) return;
     loaded_ = true;
-    for (const auto& [time, record] : *waiting_) join(record, time);
-    waiting_->clear();
-    results_.flush();
+    join_waiting();
     if (context().watermark() != EventTime::min()) context().emit_watermark(context().watermark());
     if (idle_) context().emit_idle();
   }
@@ -119,6 +136,17 @@ class LookupJoin final : public ContextOperator {
   void before_snapshot(CheckpointId) override { *progress_ = {LookupProgress{loaded_}}; }
 
  private:
+  /// The results keep their split, in case a later operator holds them back too.
+  void join_waiting() {
+    Origin origin;
+    for (const LookupRequest<T>& request : std::exchange(*waiting_, {})) {
+      if (std::exchange(origin.split_number, request.split_number) != request.split_number) results_.flush();
+      context().results_are_of(origin);
+      join(request.record, request.time);
+    }
+    results_.flush();
+  }
+
   void join(const T& record, EventTime time) {
     const bool found = rows_->for_each(std::invoke(key_of_, record), [&](const U& row) {
       if constexpr (Kind == JoinKind::Inner) results_.emit(std::invoke(join_, record, row), time);
@@ -136,7 +164,7 @@ class LookupJoin final : public ContextOperator {
   Join join_;
   Emitter<typename Types::Out> results_;
   Rows* rows_ = nullptr;
-  std::vector<std::pair<EventTime, T>>* waiting_ = nullptr;
+  std::vector<LookupRequest<T>>* waiting_ = nullptr;
   std::vector<LookupProgress>* progress_ = nullptr;
   SurplusRows surplus_;
   bool loaded_ = false;
@@ -170,6 +198,8 @@ auto lookup_step(const std::string& name, const Stream<T>& stream, const Stream<
   const auto results = stream.template step<typename Operator::Types::Out>(
       "lookup", named("lookup", name, options),
       [key_of, table_key_of, join] { return std::make_unique<Operator>(key_of, table_key_of, join); });
+  stream.graph().nodes[results.node()].holds_records = true;
+  keep_key_order<T>(stream.graph());
   table.broadcast().feed(results.node(), Operator::kTableInput);
   stream.graph().edges.back().channel = InputChannel::Kind::Table;
   return results;

@@ -35,6 +35,7 @@
 #include <weir/operators/stream.hpp>
 #include <weir/operators/thread_pool.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/operators/waiting_records.hpp>
 
 namespace weir {
 
@@ -51,8 +52,6 @@ struct AsyncRequest {
   EventTime time;
   EventTime behind;  // the watermark that came before it
   std::optional<std::uint64_t> split_number = {};  // as in Origin
-
-  friend std::optional<std::uint64_t> weir_task_of(const AsyncRequest& request) { return request.split_number; }
 };
 template <class T>
 constexpr auto weir_fields(const AsyncRequest<T>*) {
@@ -79,7 +78,7 @@ class AsyncCall final : public ContextOperator {
     if (metrics_) metrics_->share();  // the call goes on in other threads
     if (metrics_) metrics_->show_peer(options_.peer);
     inbox_ = std::make_shared<AsyncInbox<Out>>(context.waker());
-    stored_ = &context.state().list<AsyncRequest<T>>("requests", ChunkKind::Split);
+    stored_ = &WaitingRecords<AsyncRequest<T>>::declare(context, "requests");
     restore();
     if (!requests_.empty()) context.waker()();
   }
@@ -405,6 +404,7 @@ AsyncStream<T, Out> Stream<T>::async_step(const std::string& verb, const std::st
   const auto results = step<Out>(verb, named(verb, name, {.parallelism = options.parallelism, .fuse = options.fuse}), std::move(make));
   graph().nodes[results.node()].starts_task = true;
   graph().nodes[results.node()].holds_records = true;
+  if (options.order == AsyncOptions::Order::Arrival) detail::keep_key_order<T>(graph());
   return {results, Stream<T>(graph(), results.node(), 1)};
 }
 

@@ -14,6 +14,7 @@
 namespace weir {
 
 struct CommitGroupSlot;
+struct NodeInput;
 
 class TaskServices {
  public:
@@ -46,6 +47,8 @@ class TaskServices {
   virtual std::size_t buffer_limit(std::size_t wanted_bytes) { return wanted_bytes; }
   /// True if a full buffer should accept no input at all for now.
   virtual bool lacks_memory() { return false; }
+  /// How the operator's first input is partitioned. Null without a plan.
+  virtual const NodeInput* first_input() const { return nullptr; }
   /// Null without a task.
   virtual SinkFeedbackPtr sink_feedback() { return nullptr; }
 

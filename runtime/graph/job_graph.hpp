@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <typeinfo>
 #include <vector>
 
 #include <weir/dataflow/input_channel.hpp>
@@ -27,11 +28,18 @@ struct EdgeShape {
   std::vector<KeyGroup> cuts = {};  // of the receivers, as KeyRanges has them
 };
 
+/// Identifies the key of a typed stream, so that it can be found again in the results of a keyed operator.
+struct KeyField {
+  const std::type_info* type = nullptr;
+  std::string_view name = {};  // empty if a function computes the key
+};
+
 /// How records of an edge reach the receiver's tasks.
 struct Routing {
   enum class Kind : std::uint8_t { Forward, Key, Rebalance, Rescale, Shuffle, Broadcast, Global, Custom };
   Kind kind = Kind::Forward;
   std::function<PartitionerFactory(const EdgeShape&)> partitioner;
+  KeyField key = {};  // set by key_by()
 };
 
 std::string_view name_of(Routing::Kind kind);
@@ -112,6 +120,8 @@ struct GraphEdge {
   bool in_loop = false;             // both ends belong to the same loop
   /// Of a forward edge whose records are already partitioned by the receiver's key: the routing that would partition them so.
   std::optional<Routing> key_routing = {};
+  /// The receiver holds records back and must keep the order of each key, but the edge itself does not route by key. See key_order.hpp.
+  bool inherits_key_order = false;
 };
 
 /// A restore adds an empty chunk of this name to a lookup's state when it leaves the lookup the table of another run.

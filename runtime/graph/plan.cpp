@@ -8,6 +8,7 @@
 
 #include <weir/graph/acknowledged_input.hpp>
 #include <weir/graph/commit_groups.hpp>
+#include <weir/graph/key_order.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/graph/split_order.hpp>
@@ -208,6 +209,9 @@ std::vector<NodeInput> inputs_of_node(const JobGraph& graph, NodeId node, const 
     if (edge.to != node) continue;
     if (edge.input >= inputs.size()) inputs.resize(edge.input + 1);
     inputs[edge.input] = {edge.type, [routing = edge.key_routing.value_or(edge.routing), shape] { return routing.partitioner(shape)(0); }};
+    inputs[edge.input].is_keyed = edge.key_routing || edge.routing.kind == Routing::Kind::Key;
+    // The planner may have replaced a forward edge by a rebalance, which keeps no order.
+    inputs[edge.input].inherits_key_order = edge.inherits_key_order && !partition_keys(graph, edge).empty();
   }
   return inputs;
 }
@@ -221,9 +225,9 @@ Plan Plan::make(JobGraph graph, const PlanOptions& options) {
   Plan plan;
   plan.graph = std::move(graph);
   plan.options = options;
-  plan.whole_transactions = keeps_transactions_whole(plan.graph);
-  plan.whole_updates = needs_consistent_barriers(plan.graph);
   Planner(plan).run();
+  plan.whole_transactions = keeps_transactions_whole(plan.graph);
+  plan.whole_updates = needs_consistent_barriers(plan.graph) || checkpoints_await_calls(plan.graph);
   return plan;
 }
 

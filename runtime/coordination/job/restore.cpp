@@ -225,12 +225,15 @@ class Restorer {
 
   void reroute(const PlanEdge& edge, std::uint32_t sender, BatchPtr batch) {
     const std::uint32_t receivers = plan_.vertices[edge.to].parallelism;
-    if (edge.one_to_one) {
+    const GraphEdge& graph_edge = plan_.graph_edge(edge);
+    if (edge.one_to_one && !graph_edge.key_routing) {
       const auto receiver = static_cast<std::uint32_t>(batch->origin.split_number.value_or(sender) % receivers);
       return deal(edge, receiver, std::move(batch));
     }
     auto& partitioner = partitioners_[{&edge, sender}];
-    if (!partitioner) partitioner = plan_.graph_edge(edge).routing.partitioner(plan_.shape(edge))(sender);
+    if (!partitioner && edge.one_to_one)
+      partitioner = graph_edge.key_routing->partitioner({1, receivers, plan_.options.key_groups, plan_.ranges(edge.to).cuts})(0);
+    if (!partitioner) partitioner = graph_edge.routing.partitioner(plan_.shape(edge))(sender);
     if (partitioner->broadcasts()) {
       for (std::uint32_t receiver = 0; receiver < receivers; ++receiver) {
         deal(edge, receiver, batch->type().copy(*batch));

@@ -337,6 +337,7 @@ void Task::adapt_poll(std::int64_t spent_ns) {
 
 bool Task::step_gate() {
   if (transactions_ && transactions_->held_barrier) return step_held_barrier();
+  if (awaited_ && switch_awaits_calls()) return false;
   GateEvent event = gate_.next([this](std::uint32_t input) { return nodes_[0].op->accepts(input); });
   if (event.kind == GateEvent::Kind::None) return false;
   switch (event.kind) {

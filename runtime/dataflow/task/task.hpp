@@ -276,6 +276,7 @@ class Task {
   bool may_overtake(const Barrier& barrier) const;
   bool stores_postponed(const Barrier& barrier) const;
   bool passes_postponed(const Barrier& barrier) const;
+  bool switch_awaits_calls();
   bool overdraws() const;
   void store_postponed();
   bool overloaded() const;

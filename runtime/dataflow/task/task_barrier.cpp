@@ -71,11 +71,26 @@ void Task::overtake_if_due() {
   if (gate_.all_ended()) return act_on_trigger();
   if (trigger_) gate_.expect(*trigger_);
   const auto waiting = gate_.waiting();
-  if (waiting && may_overtake(*waiting) && passes_postponed(*waiting)) {
+  if (waiting && may_overtake(*waiting) && passes_postponed(*waiting) && !switch_awaits_calls()) {
     if (const auto barrier = gate_.overtake()) return snapshot(*barrier);
   }
   if (rest_ && gate_.must_drain()) rest_.reset();
   if (waiting || rest_) environment_.wake_at(now + kOvertakeAgain);
+}
+
+/// True while the last barrier of a change waits for asynchronous calls whose records could not follow their key (graph/key_order.hpp).
+bool Task::switch_awaits_calls() {
+  constexpr Duration kCallTimeout{5000};  // the job is paused meanwhile, and the server may be down
+  const TaskNode& head = nodes_.front();
+  if (awaited_->barrier.afterwards != Barrier::Afterwards::Hold || head.inputs.empty() || !head.inputs.front().inherits_key_order) return false;
+  if (head.op->drained() || head.op->capacity_in_use() == 0) return false;
+  for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
+    if (gate_.queued_batches(channel) > 0) return false;
+  }
+  const ProcessingTime deadline = awaited_->due + kCallTimeout;
+  if (environment_.now() >= deadline) return false;
+  environment_.wake_at(deadline);
+  return true;
 }
 
 /// Successors restore the records that a switch overtakes from the checkpoint, so there must be one.

@@ -103,6 +103,10 @@ class Task::Context final : public OperatorContext, public TaskServices {
   bool port_accepts(std::uint32_t port) override;
   void end_port(std::uint32_t port, EventTime reached) override;
   bool may_be_replayed() const override { return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || task_.environment_.has_uploads(); }
+  const NodeInput* first_input() const override {
+    const std::vector<NodeInput>& inputs = task_.nodes_[node_].inputs;
+    return inputs.empty() ? nullptr : &inputs.front();
+  }
   SinkFeedbackPtr sink_feedback() override { return sink_feedback_; }
 
   EventTime watermark_ = EventTime::min();

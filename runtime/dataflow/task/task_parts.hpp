@@ -26,6 +26,9 @@ struct PortTarget {
 struct NodeInput {
   const RecordType* type = nullptr;
   std::function<std::unique_ptr<Partitioner>()> owners;  // makes a partitioner that names the task of each record's key
+
+  bool is_keyed = false;  // that partitioner routes by key
+  bool inherits_key_order = false;  // as in GraphEdge
 };
 
 struct TaskNode {
@@ -47,7 +50,7 @@ struct TaskNode {
 
   bool whole_transactions = false;  // the job keeps source transactions whole
   bool in_commit_group = false;     // a sink of such a job that publishes only consistent checkpoints
-  bool whole_updates = false;       // a sink of the job needs consistent checkpoints, even if they split source transactions
+  bool whole_updates = false;       // the job needs consistent checkpoints, even if they split source transactions
 };
 
 /// A node with its operator, whose functions find their metrics.

@@ -129,7 +129,7 @@ TEST_CASE("a checkpoint before the table's end takes the records before its barr
   before.push(Rows<Visit>{{{"at", 1}, 1}, {{"ch", 2}, 2}}, kVisits);
   before.watermark_on(kVisits, 2);
   const Snapshot snapshot = before.snapshot();
-  CHECK(snapshot.summary() == "progress: 1 shared items, rows: 1 shared items, waiting: 2 items");
+  CHECK(snapshot.summary() == "progress: 1 shared items, requests: 2 items, rows: 1 shared items, waiting: 0 items");
   CHECK(before.take_log<std::string>() == Log{"barrier 1"});
   before.push(Rows<Visit>{{{"at", 3}, 3}}, kVisits);
   CHECK(before.task().gate().queued_batches(kVisits) == 1);
@@ -162,8 +162,8 @@ TEST_CASE("the table is in the checkpoint once and every task of the next run ha
     end_table(task);
     snapshots.push_back(task.snapshot());
   }
-  CHECK(snapshots[0].summary() == "progress: 1 shared items, rows: 3 shared items, waiting: 0 items");
-  CHECK(snapshots[1].summary() == "progress: 1 shared items, waiting: 0 items");
+  CHECK(snapshots[0].summary() == "progress: 1 shared items, requests: 0 items, rows: 3 shared items, waiting: 0 items");
+  CHECK(snapshots[1].summary() == "progress: 1 shared items, requests: 0 items, waiting: 0 items");
   for (const std::uint32_t number : {0u, 1u, 2u}) {
     TaskHarness task(inner(), two_inputs(number, 3), {&snapshots[0], &snapshots[1]});
     CHECK(after(task, {{{"ch", 1}, 5}}) == rows<std::string>({{"Schweiz1", 5}, {"Suisse1", 5}}));
@@ -207,4 +207,20 @@ TEST_CASE("a table from the stream's own source is refused") {
                        "lookup 'join': the stream and its table both come from 'visits', which would deadlock; give the "
                        "table a source of its own",
                        Failure);
+}
+
+TEST_CASE("records that wait for the table move with their split at a rescale") {
+  TaskHarness before(left(), two_inputs());
+  for (const int number : {30, 31, 40, 32, 41}) {
+    auto batch = std::make_unique<Batch<Visit>>();
+    batch->push(Visit{"at", number}, EventTime{0});
+    batch->origin.split_number = number / 10;
+    before.deliver(kVisits, std::move(batch));
+  }
+  const Snapshot stored = before.snapshot();
+  for (const std::uint32_t task : {0U, 1U}) {
+    TaskHarness resumed(left(), two_inputs(task, 2), {&stored});
+    end_table(resumed);
+    CHECK(resumed.take_log<std::string>() == (task == 0 ? Log{"?40@0", "?41@0"} : Log{"?30@0", "?31@0", "?32@0"}));
+  }
 }
