@@ -87,7 +87,10 @@ void Harness::start(const StoredJob* stored) {
   runner_.reset();
   ++run_;
   refused_ = true;
-  runner_ = std::make_unique<Runner>(graph_, PlanOptions{.parallelism = parallelism_}, kSeed, stored, kNoPressure);
+  // A snapshot cannot wait for asynchronous calls here: the test answers them, and moves the clock, on this thread.
+  JobGraph graph = graph_;
+  for (GraphEdge& edge : graph.edges) edge.inherits_key_order = false;
+  runner_ = std::make_unique<Runner>(std::move(graph), PlanOptions{.parallelism = parallelism_}, kSeed, stored, kNoPressure);
   refused_ = false;
   runner_->hold_clock(clock_);
   runner_->run();
