@@ -105,9 +105,7 @@ std::vector<LanePlace> lane_ends(const std::vector<SharedRows>& staged) {
   return ends;
 }
 
-bool is_in_commit_group(OperatorContext& context) {
-  return context.task_services().commit_group() != nullptr;
-}
+bool is_in_commit_group(OperatorContext& context) { return context.task_services().commit_group() != nullptr; }
 
 /// Until the publisher has seen its target, constraints between rows are assumed.
 ConnectPublisher reporting_constraints(const ConnectPublisher& connect, OperatorContext& context) {
@@ -178,9 +176,7 @@ struct StagedSink::Opened {
   bool whole;                        // rows are held until a consistent checkpoint
   ProcessingTime next_request = {};  // for a checkpoint
 
-  std::size_t buffer_bytes(const StagingOptions& options) const {
-    return task->buffer_limit(options.buffer_bytes);
-  }
+  std::size_t buffer_bytes(const StagingOptions& options) const { return task->buffer_limit(options.buffer_bytes); }
 };
 
 StagedSink::StagedSink(StagingOptions options) : options_(std::move(options)) {

@@ -50,9 +50,7 @@ std::optional<std::string> matching_part_suffix(const PartOptions& options, std:
 }
 
 /// Such a job cannot be resumed, and needs hidden parts only between a checkpoint and their publication.
-bool flushes_parts(const OperatorContext& context) {
-  return context.task_services().flushes();
-}
+bool flushes_parts(const OperatorContext& context) { return context.task_services().flushes(); }
 
 }  // namespace
 

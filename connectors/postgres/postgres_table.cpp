@@ -96,9 +96,10 @@ class TablePublisher final : public postgres::SessionTable {
   void check_constraints() {
     if (!feedback_ || options_.key.empty()) return;
     const std::string table = "to_regclass(" + quote_text(quote_table(options_.table)) + ")";
-    feedback_->needs_history = server_.value("SELECT (SELECT count(*) <> 1 FROM pg_index WHERE indrelid = " + table +
-                                    " AND (indisunique OR indisexclusion)) OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = " + table +
-                                    " AND confrelid = conrelid)") == "t";
+    feedback_->needs_history =
+        server_.value("SELECT (SELECT count(*) <> 1 FROM pg_index WHERE indrelid = " + table +
+                      " AND (indisunique OR indisexclusion)) OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = " + table +
+                      " AND confrelid = conrelid)") == "t";
   }
 
   void require_markers() {

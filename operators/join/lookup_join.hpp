@@ -43,10 +43,13 @@ struct LookupRequest {
 template <class T>
 constexpr auto weir_fields(const LookupRequest<T>*) {
   using Request = LookupRequest<T>;
-  return std::make_tuple(make_field("record", &Request::record), make_field("time", &Request::time), make_field("split_number", &Request::split_number));
+  return std::make_tuple(make_field("record", &Request::record), make_field("time", &Request::time),
+                         make_field("split_number", &Request::split_number));
 }
 template <class T>
-constexpr std::string_view weir_record_name(const LookupRequest<T>*) { return "LookupRequest"; }
+constexpr std::string_view weir_record_name(const LookupRequest<T>*) {
+  return "LookupRequest";
+}
 
 /// Rows that come for a table which is complete would be joined beside those that they are meant to replace.
 class SurplusRows {

@@ -24,7 +24,8 @@ std::vector<bool> RecordOwners::owns_keys(const AnyBatch& records) {
 
 bool RecordOwners::owns_next(std::optional<std::uint64_t> split_number) {
   if (loses_order_ && seen_ == 0 && context_.task() == 0) {
-    warn(context_.name(), "the checkpoint has waiting records whose key is unknown, so their order may change at this rescale; "
+    warn(context_.name(),
+         "the checkpoint has waiting records whose key is unknown, so their order may change at this rescale; "
          "to keep it, call key_by(...).stream() directly before this operator");
   }
   return split_number.value_or(seen_++) % context_.parallelism() == context_.task();

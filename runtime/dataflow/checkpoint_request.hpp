@@ -9,8 +9,6 @@ namespace weir {
 using CheckpointRequests = TaskServices;  // its name in 0.21
 
 /// Call this on the task's thread. Returns false if the job has no checkpoints, or if a test triggers them manually.
-inline bool request_checkpoint(OperatorContext& context) {
-  return context.task_services().request_checkpoint();
-}
+inline bool request_checkpoint(OperatorContext& context) { return context.task_services().request_checkpoint(); }
 
 }  // namespace weir

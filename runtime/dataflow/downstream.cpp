@@ -4,9 +4,7 @@
 
 namespace weir {
 
-Downstream downstream_of(const OperatorContext& source) {
-  return source.task_services().downstream();
-}
+Downstream downstream_of(const OperatorContext& source) { return source.task_services().downstream(); }
 
 bool withholds_acknowledgements(const OperatorContext& source) {
   const TaskServices& task = source.task_services();

@@ -12,8 +12,6 @@ struct FencingToken {
 };
 
 /// Call it within each on_complete(), since uploads can begin while the job runs.
-inline FencingToken fencing_token(const OperatorContext& context) {
-  return context.task_services().job().fencing_token();
-}
+inline FencingToken fencing_token(const OperatorContext& context) { return context.task_services().job().fencing_token(); }
 
 }  // namespace weir

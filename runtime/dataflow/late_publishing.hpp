@@ -7,8 +7,6 @@
 namespace weir {
 
 /// Within on_complete().
-inline void still_publishing(OperatorContext& context) {
-  context.task_services().job().still_publishing();
-}
+inline void still_publishing(OperatorContext& context) { context.task_services().job().still_publishing(); }
 
 }  // namespace weir

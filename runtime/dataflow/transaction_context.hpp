@@ -17,8 +17,6 @@ struct CommitGroupSlot {
 using TransactionContext = TaskServices;  // its name in 0.21
 
 /// Within before_snapshot().
-inline bool is_consistent(const OperatorContext& context) {
-  return context.task_services().is_consistent();
-}
+inline bool is_consistent(const OperatorContext& context) { return context.task_services().is_consistent(); }
 
 }  // namespace weir

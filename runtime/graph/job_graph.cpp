@@ -39,7 +39,9 @@ Routing routing_by_key(std::function<std::unique_ptr<Partitioner>(const EdgeShap
 
 CheckpointStorage JobGraph::storage() const { return checkpoint_storage ? *checkpoint_storage : CheckpointStorage(); }
 
-void JobGraph::set_storage(CheckpointStorage storage) { checkpoint_storage = std::make_shared<const CheckpointStorage>(std::move(storage)); }
+void JobGraph::set_storage(CheckpointStorage storage) {
+  checkpoint_storage = std::make_shared<const CheckpointStorage>(std::move(storage));
+}
 
 void JobGraph::validate() const {
   if (std::none_of(nodes.begin(), nodes.end(), [](const GraphNode& n) { return n.kind == GraphNode::Kind::Source; })) {

@@ -69,7 +69,7 @@ struct Plan {
   StateBackend state = {};                     // of a job on a cluster
 
   bool whole_transactions = false;  // as in TaskNode
-  bool whole_updates = false;  // likewise
+  bool whole_updates = false;       // likewise
 
   /// Validates and plans. Throws Failure when the graph is at fault.
   static Plan make(JobGraph graph, const PlanOptions& options);

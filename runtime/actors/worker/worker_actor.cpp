@@ -122,8 +122,7 @@ class Worker {
     });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
     message::on<wire::JobEpoch>(packet, [&](const auto& m) { attempt_->tell_all(message::Fence{{m.job, m.epoch}}); });
-    message::on<wire::Uploaded>(packet,
-                                [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
+    message::on<wire::Uploaded>(packet, [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
     message::on<wire::ReportWorker>(packet, [&](const auto& m) { on_report(m); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
@@ -253,7 +252,11 @@ class Worker {
       if (!disk) return tell_node(wire::WorkerFailed{disk.error().message, true, "", *disk.error().details});
       options_.disk = std::move(disk).or_throw();
     }
-    settings_ = {.checkpointed = true, .alignment_limit = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms)), .state = plan_->state, .disk = options_.disk, .memory = options_.memory};
+    settings_ = {.checkpointed = true,
+                 .alignment_limit = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms)),
+                 .state = plan_->state,
+                 .disk = options_.disk,
+                 .memory = options_.memory};
     shadow_ = assign.shadow;
     host_ = assign.host;
     self_->send(options_.door, message::ExpectCallers{});

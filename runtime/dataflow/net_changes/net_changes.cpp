@@ -216,8 +216,7 @@ class NetChanges : public Operator, public ChangeHolder {
   void pass_on(std::size_t max_records) {
     const std::vector<HeldChange> changes = held_->take(max_records);
     if (!changes.empty()) sink_->process(codec_->unpack(changes), 0);
-    if (feedback_->was_full.exchange(false))
-      context_->wake_at(paused_until_.emplace(context_->now() + kFullSinkPause));
+    if (feedback_->was_full.exchange(false)) context_->wake_at(paused_until_.emplace(context_->now() + kFullSinkPause));
   }
 
   /// A sink that does not accept records wakes the task itself, or sets a timer.

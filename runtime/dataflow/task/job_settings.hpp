@@ -15,12 +15,12 @@ struct StateDisk;
 struct JobSettings {
   bool checkpointed = false;
   bool temporary_checkpoints = false;  // they are lost with the process
-  bool flushes = false;  // see graph/acknowledged_input.hpp
-  bool isolating = false;  // batches of one record, so that a failing record can be named
+  bool flushes = false;                // see graph/acknowledged_input.hpp
+  bool isolating = false;              // batches of one record, so that a failing record can be named
   Duration alignment_limit = kDefaultAlignmentLimit;
   CreditOptions credit = {};
   StateBackend state = {};
-  std::shared_ptr<StateDisk> disk = {};  // if `state` uses one; owned by the tasks of the process
+  std::shared_ptr<StateDisk> disk = {};      // if `state` uses one; owned by the tasks of the process
   std::shared_ptr<MemoryLimit> memory = {};  // if the process has one; owned likewise
 };
 

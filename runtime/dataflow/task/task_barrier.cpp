@@ -82,7 +82,8 @@ void Task::overtake_if_due() {
 bool Task::switch_awaits_calls() {
   constexpr Duration kCallTimeout{5000};  // the job is paused meanwhile, and the server may be down
   const TaskNode& head = nodes_.front();
-  if (awaited_->barrier.afterwards != Barrier::Afterwards::Hold || head.inputs.empty() || !head.inputs.front().inherits_key_order) return false;
+  if (awaited_->barrier.afterwards != Barrier::Afterwards::Hold || head.inputs.empty() || !head.inputs.front().inherits_key_order)
+    return false;
   if (head.op->drained() || head.op->capacity_in_use() == 0) return false;
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
     if (gate_.queued_batches(channel) > 0) return false;

@@ -102,7 +102,9 @@ class Task::Context final : public OperatorContext, public TaskServices {
   CommitGroupSlot* commit_group() override { return task_.nodes_[node_].in_commit_group ? &task_.transactions_->commit_group : nullptr; }
   bool port_accepts(std::uint32_t port) override;
   void end_port(std::uint32_t port, EventTime reached) override;
-  bool may_be_replayed() const override { return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || task_.environment_.has_uploads(); }
+  bool may_be_replayed() const override {
+    return task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint || task_.environment_.has_uploads();
+  }
   const NodeInput* first_input() const override {
     const std::vector<NodeInput>& inputs = task_.nodes_[node_].inputs;
     return inputs.empty() ? nullptr : &inputs.front();

@@ -27,7 +27,7 @@ struct NodeInput {
   const RecordType* type = nullptr;
   std::function<std::unique_ptr<Partitioner>()> owners;  // makes a partitioner that names the task of each record's key
 
-  bool is_keyed = false;  // that partitioner routes by key
+  bool is_keyed = false;            // that partitioner routes by key
   bool inherits_key_order = false;  // as in GraphEdge
 };
 

@@ -117,7 +117,8 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) {
     text.interval_given = true;
   });
-  option("alignment-limit", text.alignment_limit, "TIME [" + to_text(kDefaultAlignmentLimit) + "]", "alignment time after which a checkpoint becomes unaligned");
+  option("alignment-limit", text.alignment_limit, "TIME [" + to_text(kDefaultAlignmentLimit) + "]",
+         "alignment time after which a checkpoint becomes unaligned");
   option("retain", run.job.retained, "N [" + std::to_string(run.job.retained) + "]", "complete checkpoints to keep")
       ->check(whole_number(1, kMostRetained));
   flag("resume", text.resume, "continue from the newest checkpoint in --state-dir");

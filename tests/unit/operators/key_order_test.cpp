@@ -31,7 +31,8 @@ enum class Step : std::uint8_t { Async, Lookup };
 class WaitingJob {
  public:
   WaitingJob(Key key, Step step) {
-    for (int i = 0; i < kAccounts * kPerAccount; ++i) payments_->records.emplace_back(Payment{i % kAccounts, i / kAccounts}, EventTime::min());
+    for (int i = 0; i < kAccounts * kPerAccount; ++i)
+      payments_->records.emplace_back(Payment{i % kAccounts, i / kAccounts}, EventTime::min());
     payments_->available = payments_->records.size() / 2;
     Stream<Payment> stream = script_source(pipeline_, "payments", payments_);
     if (key == Key::Hidden) stream = stream.key_by([](const Payment& payment) { return payment.account + 1; }).stream();
