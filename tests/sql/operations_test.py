@@ -105,18 +105,22 @@ class Operations(ClusterTest):
             return {name for name, node in nodes().items() if node["votes"]}
 
         self.start_nodes(4, "--node-timeout", "2s")
-        self.wait_until(lambda: len(voters()) == 3, "three voters")
-        self.assertEqual(sorted(re.findall(r" up +(\w+)", self.weir("nodes"))), ["eligible", "leader", "voter", "voter"])
+        # On a busy machine, a node may briefly be away and an election may leave a request unanswered, so no single answer is final.
+        roles = ["eligible", "leader", "voter", "voter"]
+        self.wait_until(lambda: sorted(re.findall(r" up +(\w+)", self.weir("nodes", status=None))) == roles, "three voters")
         lost = next(name for name, node in nodes().items() if node["votes"] and not node["leader"])
         self.kill(self.nodes[int(lost[1])])
-        self.wait_until(lambda: nodes().get(lost, {}).get("status") == "away", "the loss")
-        self.assertIn(lost, voters())
+        self.wait_until(lambda: nodes().get(lost, {}).get("status") == "away" and lost in voters(), "the loss")
         self.weir("nodes", "--forget", lost)
-        # The vote would move after a minute in any case.
-        for _ in range(200):
-            if len(voters()) == 3:
-                break
-        self.assertEqual(voters(), {"n0", "n1", "n2", "n3"} - {lost})
+        answers, others = [], {"n0", "n1", "n2", "n3"} - {lost}
+
+        def has_moved():
+            answers.append(voters())
+            return answers[-1] == others or len(answers) == 200
+
+        # These polls outlast several retries of the admission, but not the minute after which the vote would move in any case.
+        self.wait_until(has_moved, "the new voter")
+        self.assertEqual(answers[-1], others)
 
     def test_state_is_for_the_owner_and_output_follows_the_umask(self):
         self.addCleanup(os.umask, os.umask(0o022))
