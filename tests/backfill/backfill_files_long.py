@@ -2,6 +2,7 @@
 """Backfills from files of several formats, from S3 objects, and from files that have changed since the job read them."""
 
 import gzip
+import json
 import unittest
 from collections import Counter
 
@@ -55,6 +56,11 @@ class Files(backfills.BackfillTest):
 
     def test_compressed_files(self):
         self.check_replay(self.followed("t"), lambda name: self.put(name + ".csv.gz", gzip.compress(csv(ROWS))))
+
+    def test_compressed_json_arrays(self):
+        """The replay passes the parts of earlier lines, and stops within a later one."""
+        lines = [json.dumps([{"k": k, "x": x} for k, x in ROWS[at : at + 4000]]) for at in range(0, len(ROWS), 4000)]
+        self.check_replay(self.followed("t", "json"), lambda name: self.put(name + ".gz", gzip.compress("\n".join(lines).encode())))
 
     def test_parquet_files(self):
         content = self.converted("parquet", ", 'parquet.block.size' = '16384'")

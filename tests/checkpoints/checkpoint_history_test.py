@@ -2,6 +2,7 @@
 """Jobs with the same name keep their own state, and a standalone run that is refused changes nothing."""
 
 import shutil
+import signal
 import subprocess
 import sys
 import unittest
@@ -13,6 +14,17 @@ from wheels import python_environment
 
 SUM = """CREATE TABLE payments (amount INT) WITH ('connector' = 'filesystem', 'path' = '{}', 'format' = 'csv',
   'source.monitor-interval' = '20ms'); SELECT SUM(amount) FROM payments;"""
+KEYED_PROGRAM = """import weir
+@weir.row(seen=int)
+class Remember:
+    {state} = weir.Value(int)
+    def process(self, row, context):
+        self.{state} = row.n
+        yield row.n
+rows = weir.source('numbers', weir.Table({{'connector': 'datagen', 'rows-per-second': 10}}, n=int))
+shown = rows.key_by('n').process('remember', Remember).sink('shown', weir.Table({{'connector': 'print'}}))
+weir.run(shown, checkpoint_dir='{uploads}', resume=True, parallelism=1)
+"""
 LOCAL = ("--state-dir", "state")
 OTHER_JOB = "another job with the same name"
 
@@ -127,6 +139,23 @@ class Histories(ScriptTest):
         self.sum_up(1000, *words)
         (self.folder / "production/in").rename(self.folder / "unmounted")
         self.assert_refused("production/in", *words, "--start-over")
+
+    def test_state_that_a_function_no_longer_declares_is_found_before_the_takeover(self):
+        def start(state):
+            self.put("job.py", KEYED_PROGRAM.format(state=state, uploads=self.uploads[1]))
+            environment = {**self.environment, **python_environment(WEIR)}
+            pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+            job = self.enterContext(subprocess.Popen([sys.executable, "-B", "job.py"], cwd=self.folder, env=environment, **pipes))
+            self.addCleanup(job.terminate)
+            return job
+
+        job = start("last")
+        self.assertTrue(any("+I[" in line for line in job.stdout))
+        job.send_signal(signal.SIGINT)
+        job.communicate(timeout=SECONDS)
+        before = self.stored()
+        self.assertIn("no longer has the state", start("renamed").communicate(timeout=SECONDS)[0])
+        self.assertEqual(self.stored(), before)
 
     def test_a_slow_copy_of_a_running_job_is_resumed_and_an_incomplete_one_is_refused(self):
         def await_uploads():

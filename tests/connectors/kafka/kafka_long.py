@@ -117,6 +117,31 @@ class Reading(ScriptTest):
         self.assertEqual(self.sql(first_three, "--state-dir", "state"), "+I[1]\n+I[2]\n+I[3]\n")
         self.assertEqual(read(group), [4])
 
+    def test_temporary_checkpoints_commit_only_published_rows(self):
+        def source(group, *options):
+            reading = f"'format' = 'csv', 'properties.group.id' = '{group}', 'properties.auto.offset.reset' = 'earliest'"
+            return table("t", "n INT", reading, *options, topic="owed")
+
+        def left(group):
+            return len(self.rows(source(group, bounded) + "TABLE t"))  # without checkpoints, this commits nothing
+
+        bounded, temporary = "'scan.bounded.mode' = 'latest-offset'", "SET 'execution.checkpointing.interval' = '100 ms';"
+        broker.create("owed")
+        broker.send("owed", ["1", "2", "3"])
+        files = "CREATE TABLE u (n INT) WITH ('connector' = 'filesystem', 'path' = 'out', 'format' = 'csv');"
+        job = self.follow(temporary + source("filing") + files + "INSERT INTO u TABLE t")
+        self.wait_for(job, lambda: left("filing") == 0, "the offsets")
+        self.kill(job)
+        self.assertEqual(len(self.rows(files + "TABLE u")), 3)
+        for group, rest, *options in [("careful", 3), ("eager", 0, "'scan.commit-despite-temporary-state' = 'true'")]:
+            job = self.follow(temporary + source(group, *options) + "SELECT SUM(n) FROM t")
+            self.wait_for(job, lambda job=job: any("[6]" in row for row in rows_printed_by(job)), "the sum")
+            job.terminate()
+            self.assertEqual(job.wait(SECONDS), 0)
+            self.assertEqual(left(group), rest)
+        self.sql(temporary + source("careful", bounded) + "SELECT SUM(n) FROM t")
+        self.assertEqual(left("careful"), 0)
+
     def test_several_topics_are_written_and_read(self):
         broker.create("log-a", "log-b")
         logs = table("logs", "line STRING, topic STRING METADATA", "'format' = 'raw'", ALL, topic="log-a;log-b")

@@ -124,7 +124,7 @@ class Sessions(TrialTest):
     def test_acknowledged_rows_are_published_whatever_the_sink(self):
         files = "'connector' = 'filesystem', 'sink.rolling-policy.rollover-interval' = '1 h', 'path' = '{}', "
         sinks = [("", files + "'format' = 'json'"), ("", files + "'format' = 'csv', 'auto-compaction' = 'true'")]
-        if has_module("lake"):
+        if has_module("parquet"):
             keyed = "'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse' = '{}', 'write.upsert.enabled' = 'true'"
             sinks += [("", files + "'format' = 'parquet'"), ("", "'connector' = 'delta', 'table-path' = '{}'")]
             sinks += [("PRIMARY KEY NOT ENFORCED", keyed)]

@@ -65,6 +65,18 @@ class Limits(FilledQueueTest):
             self.assertEqual(self.rows(self.table() + "SELECT * FROM t LIMIT 0"), [])
             self.expect_left(4968)
 
+    def test_a_ranking_consumes_nothing(self):
+        self.create(range(5000))
+        ranking = self.table() + "SELECT id FROM t ORDER BY id DESC LIMIT 3"
+        job = self.follow(ranking)
+        self.wait_for(job, lambda: any("[4999]" in row for row in rows_printed_by(job)), "the highest")
+        job.terminate()
+        self.assertEqual(job.wait(SECONDS), 0)
+        self.expect_left(5000)
+        self.send(range(61_000))
+        self.assertRegex(self.sql(ranking.replace("DESC", "ASC"), status=1), "sends no more than 6553[56] unacknowledged messages")
+        self.expect_left(66_000)
+
     def test_a_limit_in_another_task_loses_no_row(self):
         self.create(range(2000))
         joined = "SELECT id FROM t JOIN (VALUES (0), (1)) AS v (k) ON MOD(id, 2) = k LIMIT 3"
