@@ -41,6 +41,11 @@ api::Note note_on_setting(const std::string& name, const std::string& what, cons
           display_name(name) + " changes its " + what + " from " + before.value + " to " + now.value + ": " + now.effect};
 }
 
+api::Note note_on_incomplete(const std::string& name) {
+  return {note_code::kIncomplete, name,
+          output_title(name) + " is incomplete, because an edit was not backfilled; on a cluster, 'weir rebuild' recomputes it"};
+}
+
 // A leader of release 0.21 recognizes a required consent by these endings.
 api::Note with_consent(api::Note note, const std::string& required) {
   note.consent = required;

@@ -54,6 +54,8 @@ std::string output_title(const std::string& name);
 
 /// Describes the changed setting `what` of an operator, without the consent.
 api::Note note_on_setting(const std::string& name, const std::string& what, const StateSetting& before, const StateSetting& now);
+/// `name` is that of the operator of a view or sink.
+api::Note note_on_incomplete(const std::string& name);
 /// Returns the note with this consent, and with a text that ends in how to give it.
 api::Note with_consent(api::Note note, const std::string& required);
 bool lacks_consent(const api::Note& note, const std::vector<std::string>& accepted);

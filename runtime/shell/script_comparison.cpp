@@ -47,7 +47,7 @@ PlanEffects CurrentScript::compare(const sql::PlannedScript& planned, std::size_
   if (encoded.empty()) return {.is_compared = false};
   const sql::StoredScript stored = sql::decode_stored_script(encoded);
   PlanEffects found{.incomplete = stored.incomplete};
-  for (const std::string& name : stored.incomplete) found.effects.push_back({sql::note_on_incomplete(name)});
+  for (const std::string& name : stored.incomplete) found.effects.push_back({note_on_incomplete(name)});
   if (stored == stored_form(planned, number, stored.incomplete)) return found;
   std::string reason;
   try {

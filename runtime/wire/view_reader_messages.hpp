@@ -31,8 +31,9 @@ struct ViewJob {
   std::uint64_t checkpoint = 0;  // its latest complete one
   bool is_cut = false;
   std::vector<std::string> views = {};  // in that checkpoint
+  std::vector<std::string> incomplete = {};  // the operators of the views and sinks that have missed a backfill
 };
-WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views);
+WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete);
 
 struct ViewJobs {
   std::vector<ViewJob> jobs;

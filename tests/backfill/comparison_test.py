@@ -84,6 +84,7 @@ class Comparison(backfills.BackfillTest):
         self.weir("savepoint", "job", str(self.folder / "saved"), "--wait")
         self.submit(LARGE, "--from-savepoint", str(self.folder / "saved"))
         self.expect_view("sums", [(1, 11)])
+        self.wait_until(lambda: "view 'sums' is incomplete" in str(self.api("query", {"sql": "TABLE sums"})), "the notice")
         more = LARGE + "CREATE MATERIALIZED VIEW twice AS SELECT 2 * total FROM sums;"
         self.assertRegex(self.upgrade(more), "(?s)view 'sums' is incomplete.*view 'twice' is incomplete")
         self.upgrade(more, "--backfill=on")

@@ -1,6 +1,7 @@
 // What the leader tells the nodes that read materialized views (wire/view_reader_messages.hpp).
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/node/api_handlers.hpp>
 #include <weir/node/job_view.hpp>
@@ -18,6 +19,8 @@ void get_view_jobs(const LeaderCall& asked) {
     // A job is also "waiting" for a moment when a leader takes over. Readers give up sooner only if it lacks slots.
     if (const LiveJob* live = asked.control.live(id); live != nullptr && job.status == "waiting" && !live->phase.empty())
       job.status = live->phase;
+    if (const auto marks = record.plan.options.find(backfill::kSinksOption); marks != record.plan.options.end())
+      job.incomplete = backfill::incomplete_results(marks->second);
     if (record.manifests.empty()) continue;
     job.is_cut = is_cut_through_views(record.manifests.front());
     for (const OperatorParts& stored : record.manifests.front().operators) {

@@ -6,6 +6,8 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/error_codes.hpp>
+#include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/direct_read.hpp>
@@ -208,6 +210,10 @@ QueryRows QueryRunner::result_of(const QueryReport& report, std::string rows, co
     throw QueryEnded("this node holds 256 MiB of results that other clients have not fetched yet; try again", QueryError::Fault::NotNow);
   QueryRows result{rows::unpacked_columns(report.columns), counted(std::move(rows)), {}, report.notices, nullptr, report.postgres};
   for (const SurveyedJob& job : survey.jobs) {
+    for (const auto& [id, view] : report.views) {
+      const std::string name = std::string(kViewPrefix) + view;
+      if (id == job.id && std::ranges::count(job.incomplete, name) > 0) result.notices.push_back(note_on_incomplete(name).text);
+    }
     if ((report.is_live && !job.has_failed) || std::ranges::count(report.views, job.id, &ReadView::job) == 0) continue;
     result.cuts.push_back({job.id, job.cut, job.age_ms});
     views_.newest_cut(job, job.cut);

@@ -105,6 +105,7 @@ void ViewDirectory::add_listed(ViewSurvey& survey, const wire::ViewJob& listed) 
   if (!responds && listed.views.empty()) return;
   SurveyedJob& job = job_in(survey, listed.id);
   job.name = listed.name;
+  job.incomplete = listed.incomplete;
   if (responds) return;
   if (listed.has_failed) {
     job = stored_.describe(listed);

@@ -175,11 +175,6 @@ api::Note note_without_backfill(const PlanDifference& difference, const PlanOutp
   return note(note_code::kNotRecomputed, ": the edit applies only to rows from now on" + edited_columns(difference, output));
 }
 
-api::Note note_on_incomplete(const std::string& name) {
-  return {note_code::kIncomplete, name,
-          output_title(name) + " is incomplete, because an edit was not backfilled; on a cluster, 'weir rebuild' recomputes it"};
-}
-
 std::string edited_columns(const PlanDifference& difference, const PlanOutput& output) {
   const rows::Fields& before = output.old->table().fields;
   const rows::Fields& after = output.sink->table().fields;

@@ -10,8 +10,6 @@ PlanEffects effects_of_edit(const PlanDifference& difference);
 
 /// Returns the note about a view or sink that is not backfilled.
 api::Note note_without_backfill(const PlanDifference& difference, const PlanOutput& output);
-/// `name` is that of the operator of a view or sink.
-api::Note note_on_incomplete(const std::string& name);
 /// Returns a text such as " (columns kept: shop; added: total)". The output must have an old version.
 std::string edited_columns(const PlanDifference& difference, const PlanOutput& output);
 
