@@ -64,6 +64,12 @@ class Details(CatalogTest):
             command = ["psql", "-X", f"postgresql://admin:{ADMIN_TOKEN}@{self.postgres}/weir", "-c", statement]
             self.assertIn(f"HINT:  {hint}", subprocess.run(command, capture_output=True, text=True, timeout=SECONDS, check=False).stderr)
 
+    def test_a_query_names_the_stopped_job_of_its_view(self):
+        self.sql(TICKS + "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(*) AS n FROM ticks")
+        self.weir("stop", "1")
+        self.wait_until(lambda: "'weir start 1' resumes it" in self.attempt("TABLE Seen").get("error", ""), "the advice")
+        self.assertNotIn("weir start", self.attempt("TABLE `view 'seen'`")["error"])
+
     def test_a_value_does_not_decide_the_diagnosis(self):
         for value in ("File too large", "std::bad_alloc", " has not returned for "):
             job = self.failed_job(TICKS + f"CREATE MATERIALIZED VIEW v AS SELECT CAST('{value}' || CAST(n AS STRING) AS INT) FROM ticks")
@@ -80,6 +86,21 @@ class Details(CatalogTest):
             INSERT INTO files SELECT REPEAT('x', 100000) FROM numbers""")
         self.assertEqual((job["health"]["cause"], job["details"]["code"]), ("full_disk", "disk_full"))
         self.assertTrue(job["details"]["path"].startswith(f"{self.folder}/out/"))
+
+
+class Slots(CatalogTest):
+    work = ("--slots", "1", "--worker-threads", "1", "--checkpoint-interval", "200ms")
+
+    def test_a_view_whose_job_has_no_slots_is_idle(self):
+        self.start_cluster()
+        self.sql(TICKS + "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(*) AS n FROM ticks")
+        self.weir("stop", "1")
+        self.sql("CREATE MATERIALIZED VIEW other AS SELECT COUNT(*) AS n FROM ticks")
+        self.weir("start", "1", "--detach")
+        self.await_job(1, "waiting")
+        result = self.attempt("TABLE seen")
+        self.assertIn("is waiting for slots", result["error"])
+        self.assertEqual(result["details"]["code"], "job_idle")
 
 
 if __name__ == "__main__":

@@ -143,6 +143,8 @@ TEST_CASE("deep nesting is no more than a mistake") {
 TEST_CASE("the description names every field of every struct, and no other") {
   const OpenApi api{std::string(openapi_description())};
   agrees_with_description<ErrorInfo>(api);
+  agrees_with_description<ErrorDetails>(api);
+  agrees_with_description<ErrorTerm>(api);
   agrees_with_description<VersionInfo>(api);
   agrees_with_description<NodeInfo>(api);
   agrees_with_description<NodeList>(api);
@@ -225,7 +227,7 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<RestoreRequest>(api);
   agrees_with_description<RestoreInfo>(api);
   agrees_with_description<RestoredJobInfo>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 82);
+  CHECK(api.description()["components"]["schemas"].size() == 87);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {
