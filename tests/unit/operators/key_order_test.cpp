@@ -131,7 +131,8 @@ TEST_CASE("the last barrier of a live change waits for the calls after a keyed o
   job.answer();
   runner.advance(Duration(1000));
   CHECK(last.last_flushed() == 1);
-  CHECK(last.records_written() == runner.task(0).metrics().records_read);
+  // The barrier overtakes records only before the keyed operator, where they can follow their key.
+  CHECK(last.records_written() == runner.task(1).metrics().records_out);
 }
 
 }  // namespace key_order_test
