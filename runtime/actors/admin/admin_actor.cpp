@@ -11,6 +11,8 @@
 #include <weir/actors/admin_runtime.hpp>
 #include <weir/actors/change_watch.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/record/error_records.hpp>
+#include <weir/wire/message.hpp>
 
 namespace weir::admin {
 
@@ -43,7 +45,7 @@ constexpr caf::atom_value kRefusalCategory = caf::atom("weir_admin");
 constexpr const char* kAdminEnded = "the admin actor has ended";
 
 caf::error error_of(const admin::Refusal& refusal) {
-  return {static_cast<std::uint8_t>(refusal.kind), kRefusalCategory, caf::make_message(refusal.message)};
+  return {static_cast<std::uint8_t>(refusal.kind), kRefusalCategory, caf::make_message(refusal.message, wire::encode(*refusal.details))};
 }
 
 class AdminShell {
@@ -171,7 +173,10 @@ caf::actor_system_config& with_one_thread(caf::actor_system_config& config) {
 }  // namespace
 
 admin::Refusal admin::refusal_of(const caf::error& error) {
-  if (error.category() == kRefusalCategory) return {{error.context().get_as<std::string>(0)}, static_cast<Refusal::Kind>(error.code())};
+  if (error.category() == kRefusalCategory) {
+    const ErrorDetails details = wire::decode<ErrorDetails>(error.context().get_as<std::string>(1)).or_throw();
+    return {{error.context().get_as<std::string>(0), details}, static_cast<Refusal::Kind>(error.code())};
+  }
   if (error == caf::sec::request_timeout) return {{"the admin actor did not answer in time"}, Refusal::Kind::Unknown};
   const bool gone = error == caf::sec::request_receiver_down || error == caf::exit_reason::user_shutdown;
   return {{gone ? kAdminEnded : "the admin actor did not answer: " + to_string(error)}, Refusal::Kind::Unknown};
