@@ -206,6 +206,8 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<RecentLogInfo>(api);
   agrees_with_description<StateEffects>(api);
   agrees_with_description<Note>(api);
+  agrees_with_description<BackfillStep>(api);
+  agrees_with_description<BackfillChoices>(api);
   agrees_with_description<ScriptRequest>(api);
   agrees_with_description<ScriptMessage>(api);
   agrees_with_description<ScriptStateInfo>(api);
