@@ -48,7 +48,6 @@ ALLOWED = {  # the number of searches in each file
     "runtime/cli/job_commands.cpp": 1,
     "runtime/coordination/job/restart_policy.hpp": 2,
     "runtime/dashboard/cluster/job.js": 1,
-    "runtime/node/routes/bundle_reader.cpp": 1,
     "runtime/sql/check/table_problems.cpp": 1,
 }
 

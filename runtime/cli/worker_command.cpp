@@ -8,9 +8,12 @@
 #include <CLI/CLI.hpp>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/cli/printable.hpp>
 #include <weir/cli/settings.hpp>
 #include <weir/encoding/base64.hpp>
 #include <weir/node/bundle.hpp>
+#include <weir/node/error_report.hpp>
+#include <weir/node/exit_status.hpp>
 #include <weir/node/job_description.hpp>
 #include <weir/node/job_outline.hpp>
 #include <weir/node/job_owner.hpp>
@@ -31,6 +34,7 @@ struct WorkerLine {
   std::string scratch;
   bool state = false;
   bool options = false;
+  bool json_errors = false;
   WorkerProcessOptions process;
   std::vector<std::string> settings;
   PlanOptions plan;
@@ -51,9 +55,20 @@ void describe(const WorkerLine& line) {
         line.state ? to_json(outline_of(plan_job(bundle.job(), given, line.plan))) : describe_job(bundle.job(), given, line.plan);
     std::cout << json << '\n';
   } catch (const std::exception& exception) {
-    throw Misuse(exception_text(exception));
+    throw Misuse(exception_error(exception));
   } catch (...) {
     throw Misuse("the job's pipeline function threw an exception that is not a std::exception");
+  }
+}
+
+int describe_as_owner(const WorkerLine& line) {
+  try {
+    run_as_owner(owner_of_bundle_file(line.describe), [&] { describe(line); });
+    return kDone;
+  } catch (const Failure& failure) {
+    if (!line.json_errors) throw Misuse(failure.what());
+    std::cout << '\n' << error_report_of({printable(failure.what()), failure.details()}) << '\n';
+    return kMisused;
   }
 }
 
@@ -74,6 +89,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_flag("--state", line->state, "with --describe: print the state that its operators declare instead");
   command->add_option("--backfill", line->backfill, "with --state: the backfill to report on")->option_text("BASE64");
   command->add_flag("--options", line->options, "with --describe: print only the options that it takes");
+  command->add_flag("--json-errors", line->json_errors, "with --describe: print an error as JSON too");
   add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option");
   command->add_option("--parallelism", line->plan.parallelism, "tasks per operator")->option_text("N [1]");
   command->add_option("--key-groups", line->plan.key_groups, "partitions of keyed state")->option_text("N [128]");
@@ -95,7 +111,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->callback([line, &invocation] {
     line->process.scripts = invocation.scripts.load;
     if (line->describe.empty()) run_as_owner(line->owner, [&] { invocation.status = work(*line); }, line->scratch);
-    else or_misuse([&] { run_as_owner(owner_of_bundle_file(line->describe), [&] { describe(*line); }); });
+    else invocation.status = describe_as_owner(*line);
   });
 }
 

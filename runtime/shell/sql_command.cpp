@@ -10,6 +10,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/script_support.hpp>
+#include <weir/node/error_report.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/shell/check_command.hpp>
 #include <weir/shell/earlier_scripts.hpp>
@@ -47,7 +48,8 @@ bool asks_for_check(const std::vector<std::string>& words) {
 }
 
 int sql_ended(int status, const std::string& message, const SharedErrorDetails& details = {}) {
-  std::cerr << "weir: error: " << cli::printable_lines(message_with_hint({cli::printable(message), details})) << '\n';
+  const Error error{cli::printable_lines(message_with_hint({cli::printable(message), details})), details};
+  if (!send_error_report(error)) std::cerr << "weir: error: " << error.message << '\n';
   return status;
 }
 
@@ -70,14 +72,16 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
     return std::move(*run).run();
   } catch (const sql::ScriptErrors& errors) {
     std::cerr << cli::printable_lines(errors.what()) << '\n';
+    send_error_report({errors.entries().front().message, errors.details()});
     return kMisused;
   } catch (const cli::ScriptRefused& refused) {
-    std::cerr << refused.what() << '\n';
+    const std::string reason = refused.is(kStateRefused) ? refused.details()->subject : refused.what();
+    if (!send_error_report({reason, refused.details()})) std::cerr << refused.what() << '\n';
     return kMisused;
   } catch (const Failure& failure) {
     return sql_ended(status_of_failure, failure.what(), failure.details());
   } catch (const std::exception& exception) {
-    return sql_ended(kFailed, exception_text(exception));
+    return sql_ended(kFailed, exception_text(exception), exception_error(exception).details);
   }
 }
 

@@ -11,8 +11,10 @@
 #include <dlfcn.h>
 #include <elf.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/installation.hpp>
 #include <weir/base/release_series.hpp>
+#include <weir/node/error_report.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/script_uploads.hpp>
 #include <weir/state/storage_location.hpp>
@@ -173,8 +175,9 @@ Result<BundleMark> read_bundle_mark(const std::filesystem::path& file) {
   const auto bytes = content(file);
   if (!bytes) return bytes.error();
   auto mark = find_bundle_mark(*bytes);
-  if (!mark) return Error{file.string() + " " + mark.error().message};
-  return mark;
+  if (mark) return mark;
+  const std::string& reason = mark.error().message;
+  return Error{file.string() + " " + reason, ErrorDetails{.code = kInvalidBundle, .subject = reason}};
 }
 
 BundleMark own_bundle_mark(std::string job) { return {kVersion, std::string(kOwnAbi.text()), std::move(job)}; }

@@ -2,12 +2,12 @@
 
 #include <chrono>
 #include <cstring>
-#include <string_view>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
 #include <weir/encoding/base64.hpp>
+#include <weir/node/error_report.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/run_program.hpp>
 #include <weir/wire/message.hpp>
@@ -16,7 +16,6 @@ namespace weir {
 namespace {
 
 constexpr std::chrono::seconds kLimit(20);
-constexpr std::string_view kError = "error: ";
 
 /// What the process printed may have lines of the job's own around it.
 std::string json_in(const std::string& printed) {
@@ -44,15 +43,12 @@ Result<std::string> described(const JobCheckOptions& options, const std::filesys
   std::vector<std::string> command{options.program, "worker", "--describe", bundle.string(), "--parallelism", std::to_string(request.parallelism.value_or(1))};
   if (request.key_groups) command.insert(command.end(), {"--key-groups", std::to_string(*request.key_groups)});
   for (const auto& [name, value] : request.options) command.insert(command.end(), {"--set", name + "=" + value});
+  command.emplace_back("--json-errors");
   command.insert(command.end(), more.begin(), more.end());
   const auto run = run_program(command, {.time = kLimit, .memory_bytes = options.memory_bytes});
   if (!run) return Error{"the process that reads the bundle: " + run.error().message};
   if (run->status == 0) return run->output;
-  const std::size_t error = run->output.rfind(kError);
-  if (run->status == kMisused && error != std::string::npos) {
-    const std::size_t text = error + kError.size();
-    return Error{run->output.substr(text, run->output.find('\n', text) - text)};
-  }
+  if (const auto error = read_error_report(json_in(run->output)); error && run->status == kMisused) return *error;
   return Error{"the process that reads the bundle " + how_it_ended(*run, options.program)};
 }
 

@@ -23,6 +23,7 @@
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/run_cleanup.hpp>
 #include <weir/node/admin_port.hpp>
+#include <weir/node/error_report.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/late_watch.hpp>
@@ -136,7 +137,11 @@ RunState open_run_state(const Plan& plan, const RunOptions& options, spdlog::log
 void report(const JobOutcome& outcome, const std::string& summary, const RunOptions& options, spdlog::logger& log) {
   const bool stored = !options.state_dir.empty();
   switch (outcome.state) {
-    case JobOutcome::State::Failed: log.error("error: {}; {}", without_escape_codes(outcome.message), summary); break;
+    case JobOutcome::State::Failed: {
+      const Error error{without_escape_codes(outcome.message) + "; " + summary, outcome.details};
+      if (!send_error_report(error)) log.error("error: {}", error.message);
+      break;
+    }
     case JobOutcome::State::Stopped: log.info("{}{}", summary, stored ? "; --resume continues from there" : ""); break;
     case JobOutcome::State::Finished:
       if (stored) StateDirectory::mark_finished(options.state_dir, outcome.ended_with);

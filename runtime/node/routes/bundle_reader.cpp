@@ -1,15 +1,18 @@
 #include <weir/node/bundle_reader.hpp>
 
+#include <weir/base/error_details.hpp>
+#include <weir/node/error_report.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/sha256.hpp>
 
 namespace weir {
 namespace {
 
+/// The name of the node's own copy means nothing to the client.
 template <class T>
-Result<T> without_file(Result<T> result, const std::filesystem::path& file) {
-  if (result || !result.error().message.starts_with(file.string())) return result;
-  return Error{"the bundle" + result.error().message.substr(file.string().size())};
+Result<T> without_file(Result<T> result) {
+  if (result || !result.error().is(kInvalidBundle)) return result;
+  return Error{"the bundle " + result.error().details->subject, result.error().details};
 }
 
 }  // namespace
@@ -35,22 +38,22 @@ Result<std::string> BundleReader::copy_for(const std::string& id, const std::str
 
 Result<BundleMark> BundleReader::mark(const std::filesystem::path& file) {
   const std::lock_guard lock(mark_mutex_);
-  return without_file(read_bundle_mark(file), file);
+  return without_file(read_bundle_mark(file));
 }
 
 Result<CheckedJob> BundleReader::check(const std::filesystem::path& file, const api::SubmitRequest& request) const {
   if (!options_.check) return CheckedJob{};
-  return without_file(options_.check(file, request), file);
+  return without_file(options_.check(file, request));
 }
 
 Result<JobOutline> BundleReader::outline(const std::filesystem::path& file, const api::SubmitRequest& request,
                                          const std::optional<BackfillRun>& backfill) const {
-  return without_file(options_.outline(file, request, backfill), file);
+  return without_file(options_.outline(file, request, backfill));
 }
 
 Result<api::BundleDescription> BundleReader::describe(const std::filesystem::path& file) const {
   if (!options_.describe) return Error{"this node cannot inspect bundles"};
-  return without_file(options_.describe(file), file);
+  return without_file(options_.describe(file));
 }
 
 }  // namespace weir

@@ -27,12 +27,12 @@ def binary() -> str:
     return found
 
 
-def start(word: str, options: list[str], **how: Any) -> tuple[subprocess.Popen[bytes], socket.socket]:
+def start(word: str, options: list[str], pass_fds: tuple[int, ...] = (), **how: Any) -> tuple[subprocess.Popen[bytes], socket.socket]:
     ours, theirs = socket.socketpair()
     with theirs:
         words = [binary(), word, str(theirs.fileno()), *options]
         environment = os.environ | _PYTHON_ENVIRONMENT
-        return subprocess.Popen(words, pass_fds=[theirs.fileno()], env=environment, **how), ours
+        return subprocess.Popen(words, pass_fds=[theirs.fileno(), *pass_fds], env=environment, **how), ours
 
 
 class Planned(NamedTuple):

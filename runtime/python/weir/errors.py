@@ -4,7 +4,7 @@
 class PipelineError(Exception):
     """A step cannot be planned, for example because of a missing column, a type mismatch or an invalid option.
 
-    `code`, `sqlstate` and `hint` are empty unless the planner has reported them.
+    `code`, `sqlstate` and `hint` are empty unless the engine has reported them.
     """
 
     code: str = ""
@@ -13,7 +13,14 @@ class PipelineError(Exception):
 
 
 class JobFailed(Exception):
-    """A job has failed. The message contains the position of the record, and the traceback if a function raised an exception."""
+    """A job has failed. The message contains the position of the record, and the traceback if a function raised an exception.
+
+    `code`, `sqlstate` and `hint` are empty unless the engine has reported them.
+    """
+
+    code: str = ""
+    sqlstate: str = ""
+    hint: str = ""
 
 
 def _planning_error(message: str, code: str, sqlstate: str, hint: str) -> PipelineError:

@@ -6,6 +6,7 @@
 #include <poll.h>
 
 #include <weir/base/error_details.hpp>
+#include <weir/node/error_report.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/shell/python_job.hpp>
 #include <weir/shell/python_process.hpp>
@@ -92,6 +93,7 @@ int run_python_job(int socket, int argc, char** argv) {
   PythonJob job(std::string(message->take()), std::make_shared<PythonProgram>(socket));
   const std::string unsorted_text(message->at_end() ? std::string_view() : message->take());  // the package of 0.12.0 sends none
   if (!message->at_end()) job.set_main_file(std::string(message->take()));                    // since 0.22
+  if (!message->at_end()) open_error_report(static_cast<int>(message->take_number()));
   return run_script({argv, argv + argc}, script, job, unsorted_text);
 }
 

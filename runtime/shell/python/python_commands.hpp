@@ -16,7 +16,7 @@ int run_python_plan(int socket);
 /// `weir python-run SOCKET [OPTIONS]` is `weir sql` for a job in Python.
 ///
 ///   first message := the program's name, script, python (python_job.hpp), the script without final ORDER BY clauses or "",
-///                    the absolute path of the main file or ""
+///                    the absolute path of the main file or "", optionally a file descriptor for the final error (error_report.hpp)
 int run_python_job(int socket, int argc, char** argv);
 
 }  // namespace weir::shell

@@ -23,7 +23,8 @@ std::string refusal(const std::string& script) {
 }  // namespace
 
 TEST_CASE("what is wrong with a job is told as the process that reads it says, or by how that ended") {
-  CHECK(refusal("echo noise; echo 'weir: error: option --input is missing'; exit 2") == "option --input is missing");
+  CHECK(refusal(R"(printf 'noise\n{\n"message": "syntax error: x"\n}\nerror: noise\n'; exit 2)") == "syntax error: x");
+  CHECK(refusal("echo 'error: noise'; exit 2") == "the process that reads the bundle exited with status 2");
   CHECK(refusal("kill -SEGV $$") == "the process that reads the bundle was killed by signal 11 (Segmentation fault)");
   CHECK(refusal("exit 139") == "the process that reads the bundle exited with status 139");
   CHECK(check_job({.program = "/no/such/weir"}, "/none.so", {}).error().message == "the process that reads the bundle could not be started: /no/such/weir");
@@ -38,7 +39,7 @@ TEST_CASE("a job that has nothing wrong with it says what it writes") {
 
 TEST_CASE("the process that reads a bundle has no more memory than a worker") {
   const testing::TemporaryDirectory directory;
-  std::ofstream(directory / "weir") << "#!/bin/sh\necho \"weir: error: $(ulimit -d)\"; exit 2\n";
+  std::ofstream(directory / "weir") << "#!/bin/sh\nprintf '{\\n\"message\": \"%s\"\\n}\\n' $(ulimit -d); exit 2\n";
   std::filesystem::permissions(directory / "weir", std::filesystem::perms::owner_all);
   const auto checked = check_job({.program = (directory / "weir").string(), .memory_bytes = 64 << 20}, "/none.so", {});
   CHECK(checked.error().message == "65536");

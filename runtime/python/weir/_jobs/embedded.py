@@ -1,8 +1,9 @@
 """Runs a job in a child process."""
 
 import codecs
+import contextlib
+import json
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -15,7 +16,6 @@ from weir._servers.connection import serve_all
 from weir._wire import encode
 from weir.errors import JobFailed, PipelineError
 
-_KEPT_CHARACTERS = 1 << 16  # the tail of the engine's stderr that is kept for the failure message
 _SILENT_SECONDS = 2  # how long a stop may take before a notice is printed
 
 
@@ -28,12 +28,13 @@ class Job(NamedTuple):
     codes: Mapping[str, Any]
     unsorted_script: str
 
-    def start(self, words: list[str], **how: Any) -> subprocess.Popen[bytes]:
-        engine, control = _engine.start("python-run", words, **how)
+    def start(self, words: list[str], report_fd: int | None = None, **how: Any) -> subprocess.Popen[bytes]:
+        """With `report_fd`, the engine writes its final error there as JSON instead of printing it."""
+        fds = () if report_fd is None else (report_fd,)
+        engine, control = _engine.start("python-run", words, fds, **how)
         main_file = getattr(sys.modules.get("__main__"), "__file__", None) or ""
-        control.sendall(
-            encode([self.name, self.script, self.python, self.unsorted_script, os.fsencode(main_file and os.path.abspath(main_file))])
-        )
+        main_path = os.fsencode(main_file and os.path.abspath(main_file))
+        control.sendall(encode([self.name, self.script, self.python, self.unsorted_script, main_path, *fds]))
 
         def serve() -> None:
             with control:
@@ -47,9 +48,14 @@ class EmbeddedRun:
     """A running job. Its output is relayed to sys.stdout and sys.stderr, so that a notebook shows it."""
 
     def __init__(self, job: Job, words: list[str]) -> None:
-        self._error_begins = re.compile(rf"^(?:{re.escape(job.name)}|weir): error: ", re.MULTILINE)
-        self._stderr_tail = ""
-        self._engine = job.start(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
+        self._report: dict[str, str] = {}
+        ours, theirs = os.pipe()
+        self._report_reader = threading.Thread(target=self._read_report, args=[ours], daemon=True)
+        try:
+            self._report_reader.start()
+            self._engine = job.start(words, theirs, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
+        finally:
+            os.close(theirs)
         pipes = (self._engine.stdout, sys.stdout), (self._engine.stderr, sys.stderr)
         self._relays = [threading.Thread(target=self._relay, args=each, daemon=True) for each in pipes]
         for relay in self._relays:
@@ -79,9 +85,15 @@ class EmbeddedRun:
         finally:
             self.stop()
         if status != 0:
-            messages = self._error_begins.split(self._stderr_tail)
-            message = messages[-1].strip() if len(messages) > 1 else f"the engine exited with status {status}"
-            raise (PipelineError if status == 2 else JobFailed)(message)
+            self._report_reader.join()
+            message = self._report.get("message", f"the engine exited with status {status}").strip()
+            error = PipelineError(message) if status == 2 else JobFailed(message)
+            error.code, error.sqlstate, error.hint = (self._report.get(name, "") for name in ("code", "sqlstate", "hint"))
+            raise error
+
+    def _read_report(self, fd: int) -> None:
+        with open(fd, "rb") as pipe, contextlib.suppress(ValueError):  # there is no report after a success or a crash
+            self._report = json.load(pipe)
 
     def _relay(self, source: IO[bytes], target: TextIO) -> None:
         decoder = codecs.getincrementaldecoder("utf-8")("replace")
@@ -89,8 +101,5 @@ class EmbeddedRun:
         with source:
             while piece := os.read(source.fileno(), 1 << 16):
                 text = decoder.decode(piece)
-                if source is self._engine.stderr:
-                    self._stderr_tail = (self._stderr_tail + text)[-_KEPT_CHARACTERS:]
-                    text = self._error_begins.split(text)[0]  # wait() raises the rest
                 target.write(text.encode(encoding, "backslashreplace").decode(encoding))
                 target.flush()
