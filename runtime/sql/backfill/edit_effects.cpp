@@ -1,6 +1,7 @@
 #include <weir/sql/edit_effects.hpp>
 
 #include <weir/base/text.hpp>
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/sql/option_fingerprints.hpp>
 #include <weir/sql/values.hpp>
@@ -87,7 +88,9 @@ class EditEffectFinder {
       const std::string text = display_name(name) + " has other rows, but VALUES is read only once: the job keeps using the old rows";
       found_.effects.push_back({{note_code::kInputChanged, name, text}, consent::kAccept});
     }
-    const auto& before = old_.outline(*old_.node_named(name)).settings;
+    const StateOutline& outline = old_.outline(*old_.node_named(name));
+    if (name.starts_with(kViewPrefix) && outline.tables != now_.outline(node).tables) return;  // a view with other columns keeps no rows
+    const auto& before = outline.settings;
     for (const auto& [what, setting] : now_.outline(node).settings) {
       if (setting.describes_plan && before.contains(what) && before.at(what).value != setting.value)
         found_.effects.push_back({note_on_setting(name, what, before.at(what), setting), setting.consent});
