@@ -4,12 +4,24 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/dataflow/premises.hpp>
 #include <weir/state/remote_index.hpp>
 
 namespace weir::backup {
 namespace {
 
 constexpr std::uint64_t kUploadBatchBytes = 32 << 20;  // a pack for each parallel request; a node of release 0.20 holds it in memory
+
+bool is_stored_script(const PartReference& part) { return part.table == premises::kScriptTable; }
+
+bool has_stored_script(const Manifest& manifest) {
+  return std::ranges::any_of(manifest.operators, [](const OperatorParts& op) { return std::ranges::any_of(op.parts, is_stored_script); });
+}
+
+JobRecord without_stored_script(JobRecord job) {
+  for (OperatorParts& op : job.manifests.front().operators) std::erase_if(op.parts, is_stored_script);
+  return job;
+}
 
 }  // namespace
 
@@ -21,7 +33,8 @@ JobUploader::JobUploader(const BackupContext& context, JobId job, StorageLocatio
 void JobUploader::upload(const JobRecord& job, const Done& done) {
   unpinned_ = job.newest_checkpoint();
   const auto work = [this, job] {
-    write(job);
+    // An encrypted backup hides scripts, but state is not encrypted. A restored job stores its script again.
+    write(context_.cipher.encrypts() ? without_stored_script(job) : job);
     return job.newest_checkpoint();
   };
   thread_.run<CheckpointId>(work, [this, done](const StorageResult<CheckpointId>& result) {
@@ -63,7 +76,8 @@ RemoteWriter& JobUploader::writer() {
 void JobUploader::write(const JobRecord& job) {
   if (writer().can_recommit(job.newest_checkpoint())) {  // no node may have the parts of a checkpoint that was just restored
     unpinned_ = 0;
-    writer().recommit(attachments_of(job, context_.cipher));
+    const bool has_script = has_stored_script(writer().newest_head().value().manifest);  // the key may have been removed since
+    writer().recommit(attachments_of(has_script ? job : without_stored_script(job), context_.cipher));
   } else {
     list_holders_.clear();
     upload_parts(writer().plan(job.manifests.front(), [this](const WantedLists& lists) { return read_lists(lists); }));
