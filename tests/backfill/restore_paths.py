@@ -26,6 +26,12 @@ QUERIES = [
     "SELECT k, v AS x FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k ORDER BY v {ASC|DESC}) AS n FROM t) WHERE n <= {1|2}",
     "SELECT k, SUM({v|w}) OVER (PARTITION BY k ORDER BY ts ROWS BETWEEN {1|2} PRECEDING AND CURRENT ROW) AS x FROM t",
     "SELECT * FROM t MATCH_RECOGNIZE (PARTITION BY k ORDER BY ts MEASURES {a|b}.v AS x PATTERN (a b) DEFINE b AS b.v > {2|5})",
+    "SELECT k, SUM({v|w}) AS x FROM t GROUP BY k, SESSION(ts, INTERVAL '{2|4}' SECOND)",
+    "SELECT k, v AS x FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k {|, s} ORDER BY ts {ASC|DESC}) AS n FROM t) WHERE n = 1",
+    "SELECT k, x FROM TO_CHANGELOG(input => TABLE (SELECT k, {v|w} AS x FROM t WHERE v > {1|4}))",
+    # Versions from a deduplication would depend on the order in which the files are read.
+    "WITH r AS (SELECT * FROM WITH_PRIMARY_KEY(TABLE (SELECT k, w, ts FROM t WHERE k IS NOT NULL) PARTITION BY (k))) "
+    "SELECT a.k, b.w {+|-} a.v AS x FROM t a {|LEFT} JOIN r FOR SYSTEM_TIME AS OF a.ts b ON a.{k|v} = b.k",
 ]
 LENGTHS = "SELECT k, v + CHAR_LENGTH(s) AS x FROM t"
 CASES = [(COLUMNS, "", query) for query in QUERIES] + [
