@@ -11,7 +11,7 @@ namespace weir {
 /// A setting that affects what state is kept, and that may change between runs.
 struct StateSetting {
   std::string value;
-  std::string effect;  // describes to the user what a change does
+  std::string effect;           // describes to the user what a change does
   std::string consent = {};     // that a change requires; see dataflow/state_effects.hpp
   bool describes_plan = false;  // a comparison of two SQL plans covers it
 };

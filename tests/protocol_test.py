@@ -48,7 +48,10 @@ def protocol_5() -> dict[str, list[str]]:
 
 class Sources:
     def __init__(self) -> None:
-        exchanged, others = code_of(HEADERS), code_of(["base/**/*.hpp", "record/*.hpp", "dataflow/**/*.hpp", "graph/**/*.hpp", "coordination/**/*.hpp"])
+        exchanged, others = (
+            code_of(HEADERS),
+            code_of(["base/**/*.hpp", "record/*.hpp", "dataflow/**/*.hpp", "graph/**/*.hpp", "coordination/**/*.hpp"]),
+        )
         self.listed = field_lists(others) | field_lists(exchanged)
         self.records: dict[str, Fields] = {}
         pending = list(field_lists(exchanged))

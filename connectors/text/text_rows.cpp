@@ -13,9 +13,9 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kBytesAtATime = 4 << 20;                   // of text: some milliseconds of work
-constexpr std::size_t kEmptyStepBytes = 64 << 10;                // what a step without text counts as
-constexpr std::size_t kRowsToHeader = 20;                        // titles and dates of export may stand above it
+constexpr std::size_t kBytesAtATime = 4 << 20;     // of text: some milliseconds of work
+constexpr std::size_t kEmptyStepBytes = 64 << 10;  // what a step without text counts as
+constexpr std::size_t kRowsToHeader = 20;          // titles and dates of export may stand above it
 
 FilePosition file_position(const SplitPosition& position) {
   if (position.offset == 0) return {};

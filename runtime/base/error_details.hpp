@@ -17,7 +17,7 @@ namespace weir {
 struct ErrorTerm {
   std::string text;
   std::optional<std::string> sql = {};  // absent: the same as `text`
-  std::string consent = {};  // if the phrase gives a consent, its kind and its subject, as in api::Note
+  std::string consent = {};             // if the phrase gives a consent, its kind and its subject, as in api::Note
   std::string subject = {};
   friend bool operator==(const ErrorTerm&, const ErrorTerm&) = default;
 };

@@ -16,10 +16,10 @@ namespace weir::api {
 
 /// What an upgrade does to state.
 struct StateEffects {
-  std::vector<std::string> notes = {};  // one human-readable line per effect
-  std::vector<std::string> added = {};  // state that only the new code has: an operator, or operator/state
-  std::string one_way = {};             // why the old code could not restore the new code's state; empty if it could
-  std::string refusal = {};             // why the upgrade is unsafe; empty if no reason is known
+  std::vector<std::string> notes = {};            // one human-readable line per effect
+  std::vector<std::string> added = {};            // state that only the new code has: an operator, or operator/state
+  std::string one_way = {};                       // why the old code could not restore the new code's state; empty if it could
+  std::string refusal = {};                       // why the upgrade is unsafe; empty if no reason is known
   std::optional<std::vector<Note>> details = {};  // the notes as records; see dataflow/state_effects.hpp
 };
 WEIR_LAZY_RECORD(StateEffects, notes, added, one_way, refusal, details);
@@ -69,13 +69,13 @@ struct ChangeInfo {
   std::string message = {};  // why it was undone; for a dry run of autoscaling, what that would do now
   std::int64_t asked_ms = 0;
   std::optional<std::int64_t> ended_ms = {};
-  std::optional<std::int64_t> pause_ms = {};  // how long the job was paused
-  std::uint64_t moved_bytes = 0;              // the size of the state that was moved
-  std::vector<std::string> nodes = {};        // for a dry run: the node of each slot
-  std::vector<std::string> states = {};       // every status so far, starting with "waiting"; empty for a dry run
-  std::optional<std::string> token = {};      // the request's idempotency key
-  std::vector<std::string> notes = {};        // for an upgrade: its effects on state, and its probation
-  std::optional<std::string> author = {};     // the name of the request's access token
+  std::optional<std::int64_t> pause_ms = {};      // how long the job was paused
+  std::uint64_t moved_bytes = 0;                  // the size of the state that was moved
+  std::vector<std::string> nodes = {};            // for a dry run: the node of each slot
+  std::vector<std::string> states = {};           // every status so far, starting with "waiting"; empty for a dry run
+  std::optional<std::string> token = {};          // the request's idempotency key
+  std::vector<std::string> notes = {};            // for an upgrade: its effects on state, and its probation
+  std::optional<std::string> author = {};         // the name of the request's access token
   std::optional<std::vector<Note>> details = {};  // the notes of an upgrade as records
 };
 WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes, author,

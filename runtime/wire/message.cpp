@@ -55,7 +55,8 @@ Columns unpack_row(std::string_view bytes) {
 }
 
 void expect_columns(const Columns& row, std::size_t count) {
-  if (row.columns.size() != count) throw Failure("expected " + std::to_string(count) + " columns, found " + std::to_string(row.columns.size()));
+  if (row.columns.size() != count)
+    throw Failure("expected " + std::to_string(count) + " columns, found " + std::to_string(row.columns.size()));
 }
 
 /// pack() writes one Cap'n Proto segment, after a word whose second half is the segment's size in words.
@@ -73,7 +74,8 @@ Columns merge_blocks(Columns head, Columns tail) {
   expect_columns(head, positions.size());
   Columns row(head.columns.size() + tail.columns.size() - kTailHeaderColumns);
   std::size_t next = kTailHeaderColumns;
-  for (const std::uint32_t position : other_positions(positions, row.columns.size())) row.columns[position] = std::move(tail.columns[next++]);
+  for (const std::uint32_t position : other_positions(positions, row.columns.size()))
+    row.columns[position] = std::move(tail.columns[next++]);
   for (std::size_t i = 0; i < positions.size(); ++i) row.columns[positions[i]] = std::move(head.columns[i]);
   return row;
 }
@@ -93,7 +95,8 @@ std::vector<Binding> bind_to_sender(const Schema& ours, std::string_view schema_
     if (binding.stored != Kind::List && binding.stored != Kind::Map) continue;
     // If the elements have no field in common with ours, no column would run out and stop a corrupt length.
     const std::vector<std::uint32_t> lengths = numbers_in(row.columns[static_cast<std::size_t>(binding.column)]);
-    if (std::accumulate(lengths.begin(), lengths.end(), std::size_t{0}) > row.size_bytes()) throw Failure("a list is longer than its message");
+    if (std::accumulate(lengths.begin(), lengths.end(), std::size_t{0}) > row.size_bytes())
+      throw Failure("a list is longer than its message");
   }
   return bindings;
 }

@@ -30,7 +30,7 @@ struct ViewJob {
   bool has_failed = false;
   std::uint64_t checkpoint = 0;  // its latest complete one
   bool is_cut = false;
-  std::vector<std::string> views = {};  // in that checkpoint
+  std::vector<std::string> views = {};       // in that checkpoint
   std::vector<std::string> incomplete = {};  // the operators of the views and sinks that have missed a backfill
 };
 WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete);

@@ -138,7 +138,7 @@ WEIR_LAZY_RECORD(TaskPublished, task, checkpoint);
 struct WorkerFailed {
   std::string message;
   bool permanent = false;
-  std::string series = {};  // if the job's code needs another series of Weir than the worker's: that one
+  std::string series = {};                   // if the job's code needs another series of Weir than the worker's: that one
   std::optional<ErrorDetails> details = {};  // absent before release 0.22
 };
 WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series, details);

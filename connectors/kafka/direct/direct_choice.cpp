@@ -2,7 +2,6 @@
 
 #include <array>
 
-
 namespace weir::kafka {
 
 bool suits_direct_path(const KafkaCluster& cluster) {

@@ -138,7 +138,6 @@ class CsvDecoder final : public RowDecoder {
   std::string take_warning() override { return std::exchange(warning_, {}); }
 
  private:
-
   struct Place {
     std::string name;
     std::optional<FieldReader> reader;  // if it is wanted

@@ -124,7 +124,8 @@ std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_vie
     if (rule == nullptr) {
       const std::string advice = advice_on_key(key, rules);
       throw TableError(
-          {.option = key}, "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice,
+          {.option = key},
+          std::string("the connector '").append(connector).append("' has no option '").append(key).append("'").append(advice),
           ErrorDetails{.hint = advice.empty() ? "remove the option; 'weir connectors NAME' lists the options of a connector" : ""});
     }
     if (rule->type == OptionType::Unsupported) refuse_unsupported(key);

@@ -99,7 +99,7 @@ class CountedRows {
   RowTable* table_ = nullptr;
   bool may_page_;
   LargeCountedKeys large_;
-  JoinMatches in_page_;  // scratch space
+  JoinMatches in_page_;           // scratch space
   std::vector<RowKey> prepared_;  // scratch space; only the hashes are set
 };
 

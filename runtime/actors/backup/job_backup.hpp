@@ -55,7 +55,7 @@ class JobBackup {
   UploadStatus status_;
   UploadSchedule schedule_ = first_schedule();
   std::optional<StorageError> error_;
-  std::optional<std::set<std::string>> code_;   // that the folder may need; absent until this leader has uploaded
+  std::optional<std::set<std::string>> code_;  // that the folder may need; absent until this leader has uploaded
   std::string final_;
   std::uint64_t version_ = 1;
   CheckpointId seen_ = 0;

@@ -237,7 +237,8 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     options_.admin->propose(change, [self, job = change.job, done = std::move(done)](const AdminResult<api::ChangeInfo>& accepted) {
       const bool unknown = !accepted && accepted.error().kind == admin::Refusal::Kind::Unknown;
       const Logged logged = accepted ? Logged(Applied{.job = job, .change = accepted->id})
-                                     : NotApplied{accepted.error(), unknown ? NotApplied::Fate::Unknown : NotApplied::Fate::Refused};
+                                     : NotApplied{{accepted.error().message, accepted.error().details},
+                                                  unknown ? NotApplied::Fate::Unknown : NotApplied::Fate::Refused};
       caf::anon_send(self, message::Visit{[done, logged](ChangeControl&) { done(logged); }});
     });
   }

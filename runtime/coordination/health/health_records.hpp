@@ -169,7 +169,7 @@ struct EventInfo {
   std::int64_t at_ms = 0;
   std::string kind;  // deploy, rescale, change, savepoint, restart, node, leader, health
   std::string text;
-  std::optional<std::string> node = {};  // for the kind "node": the node that was lost
+  std::optional<std::string> node = {};      // for the kind "node": the node that was lost
   std::optional<ErrorDetails> details = {};  // for the kind "restart": those of the failure
 
   friend bool operator==(const EventInfo&, const EventInfo&) = default;

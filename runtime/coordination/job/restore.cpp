@@ -86,8 +86,11 @@ class Restorer {
         });
       });
       if (has_state && !names.contains(name) && !dropped(name) && !sources_.was_shared(name) && backfill::change_of(name) == 0) {
-        throw Failure("the checkpoint has state of an operator '" + name +
-                          "' that the job lacks; give an operator that name, or drop the state with --drop-state '" + name + "'",
+        throw Failure(std::string("the checkpoint has state of an operator '")
+                          .append(name)
+                          .append("' that the job lacks; give an operator that name, or drop the state with --drop-state '")
+                          .append(name)
+                          .append("'"),
                       unclaimed_state_details(name));
       }
     }

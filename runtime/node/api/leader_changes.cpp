@@ -18,7 +18,7 @@ using RefusalKind = admin::Refusal::Kind;
 admin::Refusal refusal_by_log(const NotApplied& why) {
   if (why.fate == NotApplied::Fate::Unknown)
     return {{"the outcome is unknown; check whether the request took effect before you retry: " + why.message}, RefusalKind::Unknown};
-  return {why, why.by == NotApplied::By::Log ? RefusalKind::Unavailable : RefusalKind::Refused};
+  return {{why.message, why.details}, why.by == NotApplied::By::Log ? RefusalKind::Unavailable : RefusalKind::Refused};
 }
 
 /// Checkpoints' manifests and the rows of taps may be large, and are left out, except for the newest manifest's marks.

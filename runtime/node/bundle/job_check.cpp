@@ -40,9 +40,10 @@ std::string how_it_ended(const ProgramRun& run, const std::string& program) {
 /// What `weir worker --describe` prints with these words more.
 Result<std::string> described(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request,
                               const std::vector<std::string>& more) {
-  std::vector<std::string> command{options.program, "worker", "--describe", bundle.string(), "--parallelism", std::to_string(request.parallelism.value_or(1))};
+  std::vector<std::string> command{options.program, "worker",        "--describe",
+                                   bundle.string(), "--parallelism", std::to_string(request.parallelism.value_or(1))};
   if (request.key_groups) command.insert(command.end(), {"--key-groups", std::to_string(*request.key_groups)});
-  for (const auto& [name, value] : request.options) command.insert(command.end(), {"--set", name + "=" + value});
+  for (const auto& [name, value] : request.options) command.insert(command.end(), {"--set", std::string(name).append("=").append(value)});
   command.emplace_back("--json-errors");
   command.insert(command.end(), more.begin(), more.end());
   const auto run = run_program(command, {.time = kLimit, .memory_bytes = options.memory_bytes});

@@ -38,8 +38,8 @@ struct SurveyedView {
   std::string name;
   std::string columns = {};  // packed; empty if they are unknown
   std::vector<SurveyedTask> tasks = {};
-  bool has_cut = true;       // in all its tasks
-  std::string refusal = {};  // if not empty, why it cannot be read
+  bool has_cut = true;            // in all its tasks
+  std::string refusal = {};       // if not empty, why it cannot be read
   std::string refusal_code = {};  // the name of its ErrorCode
 
   /// Tasks of release 0.17 take only filters.
@@ -59,7 +59,7 @@ struct SurveyedJob {
   bool wants_cut = false;   // its cut is old, and later checkpoints were not aligned
   std::string notice = {};  // for those who read the cut
   std::vector<SurveyedView> views = {};
-  bool is_pinned = false;  // its reader cannot start again at another cut
+  bool is_pinned = false;                    // its reader cannot start again at another cut
   std::vector<std::string> incomplete = {};  // as in wire::ViewJob
 
   std::string schema() const { return "job_" + std::to_string(id); }

@@ -24,11 +24,11 @@ struct QueriedView {
   rows::Fields fields = {};
   /// Called for each scan when the query runs. The pages have the scan's columns, and may omit rows that fail its tests.
   std::function<NextPage(const rows::ViewScan& scan)> pages = {};
-  std::string refusal = {};  // if not empty, why it cannot be read
+  std::string refusal = {};       // if not empty, why it cannot be read
   std::string refusal_code = {};  // the name of its ErrorCode
-  std::string catalog = {};  // empty: the default one
-  std::uint64_t job = 0;     // 0 for a catalog view
-  std::string notice = {};   // for those who read it by this name
+  std::string catalog = {};       // empty: the default one
+  std::uint64_t job = 0;          // 0 for a catalog view
+  std::string notice = {};        // for those who read it by this name
 };
 
 struct ResultOptions {
