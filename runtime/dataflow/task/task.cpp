@@ -227,13 +227,13 @@ bool Task::step_work() {
     }
     return true;
   }
-  if (step_time() || release_due(0)) return true;
+  if (step_time() || contexts_[0]->release_due()) return true;
   if (head_watermark_) {
     enter(0);
     origin_.read_ns = watermark_read_ns_;
     const EventTime time = *head_watermark_;
     const bool withheld = time == EventTime::max() && nodes_[0].keeps_time_open && !nodes_[0].op->makes_watermarks();
-    if (withheld || advance(0, time) == Progress::Done) {
+    if (withheld || contexts_[0]->advance(time) == Progress::Done) {
       head_watermark_.reset();
       if (!nodes_[0].op->makes_watermarks()) forward_watermark(0, time);
     }
@@ -283,10 +283,11 @@ void Task::wait_for_memory() {
 
 bool Task::step_source() {
   if (!source_waits_ && lacks_memory()) wait_for_memory();
-  if (source_waits_ || (transactions_ && source_awaits_trigger())) return false;
+  if (source_waits_ || (transactions_ && transactions_->source_awaits_trigger())) return false;
   std::size_t records = std::min(batch_records(), poll_records_);
   // A pause takes effect at the end of a transaction, so that all rows before it are published.
-  const bool is_limited = limit_ && (limit_->next() || source_consistency() != SourceConsistency::InsideTransaction);
+  const bool is_limited =
+      limit_ && (limit_->next() || !transactions_ || transactions_->source_consistency() != SourceConsistency::InsideTransaction);
   if (is_limited) records = limit_->allowed(records, environment_.now());
   awaits_server_ = false;
   if (records == 0) {
@@ -325,6 +326,7 @@ bool Task::step_source() {
   }
   head_watermark_ = EventTime::max();
   finishing_ = 0;
+  if (transactions_) transactions_->on_source_end();
   return true;
 }
 
@@ -336,7 +338,7 @@ void Task::adapt_poll(std::int64_t spent_ns) {
 }
 
 bool Task::step_gate() {
-  if (transactions_ && transactions_->held_barrier) return step_held_barrier();
+  if (transactions_ && transactions_->held_barrier()) return step_held_barrier();
   if (awaited_ && switch_awaits_calls()) return false;
   GateEvent event = gate_.next([this](std::uint32_t input) { return nodes_[0].op->accepts(input); });
   if (event.kind == GateEvent::Kind::None) return false;
@@ -353,7 +355,7 @@ bool Task::step_gate() {
       idle_reached(0);
       break;
     case GateEvent::Kind::Barrier:
-      if (transactions_) hold_barrier(event.barrier);
+      if (transactions_) transactions_->hold_barrier(event.barrier);
       else snapshot(event.barrier);
       break;
     case GateEvent::Kind::InputEnded: on_input_end(event.input, event.time); break;

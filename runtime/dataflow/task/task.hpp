@@ -50,6 +50,7 @@ namespace weir {
 
 class LateRecords;
 class TaskMeter;
+class TaskTransactions;
 struct TimeState;
 namespace wire {
 enum class CheckpointPhase : std::uint8_t;
@@ -175,7 +176,6 @@ class Task {
 
  private:
   class Context;
-  struct Transactions;
   struct Snapshot {
     Barrier barrier;
     ProcessingTime due;  // from when on its barrier overtakes
@@ -246,11 +246,7 @@ class Task {
   void activate(std::uint32_t node);
   void note_phase(CheckpointId checkpoint, wire::CheckpointPhase phase);
   void call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input);
-  void call_operator(std::uint32_t node, BatchPtr batch, std::uint32_t input);
-  void hold_late_records(std::uint32_t node);
   void restore_late_records();
-  bool release_due(std::uint32_t node);
-  Progress advance(std::uint32_t node, EventTime watermark);
   void count_unread(std::uint32_t node, std::uint32_t port, const AnyBatch& batch);
   void deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input);
   void process(std::uint32_t node, BatchPtr batch, std::uint32_t input);
@@ -288,14 +284,7 @@ class Task {
   void overtake_downstream_if_due();
   bool barrier_waits_downstream() const;
   void overtake(std::uint32_t edge, const Barrier& barrier);
-  void track_transactions();
-  SourceConsistency source_consistency() const;
-  void extend_alignment();
-  bool trigger_awaits_commit();
-  bool source_awaits_trigger();
   bool step_held_barrier();
-  void hold_barrier(const Barrier& barrier);
-  void judge_snapshot();
   TaskMeta meta() const;
   std::size_t batch_records() const;
   void flush();
@@ -317,7 +306,7 @@ class Task {
   SourceOperator* source_ = nullptr;
   std::size_t poll_records_ = 1;
   std::optional<SourceLimit> limit_;
-  std::unique_ptr<Transactions> transactions_;  // null unless the job keeps source transactions whole
+  std::unique_ptr<TaskTransactions> transactions_;  // null unless the job keeps source transactions whole
 
   std::vector<TaskMeta>* meta_ = nullptr;    // a list in the head's state
   std::optional<EventTime> head_watermark_;  // the head has not finished with it

@@ -31,8 +31,9 @@ void Task::on_trigger(const Barrier& barrier) {
 /// Acts on a checkpoint trigger. While an open channel can still deliver the barrier, the task waits for it; a source has no such channel.
 /// Postponed work goes first, until the alignment limit expires.
 void Task::act_on_trigger() {
-  if (transactions_ && transactions_->held_barrier) return;
-  if (!trigger_ || !gate_.all_ended() || !passes_postponed(*trigger_) || trigger_awaits_commit()) return;
+  if (transactions_ && transactions_->held_barrier()) return;
+  if (!trigger_ || !gate_.all_ended() || !passes_postponed(*trigger_)) return;
+  if (transactions_ && transactions_->trigger_awaits_commit(*trigger_)) return;
   auto* delay = finished_ || rest_ || holds() ? nullptr : dynamic_cast<BarrierDelay*>(source_);
   if (delay != nullptr && delay->delays(trigger_->checkpoint)) return;
   const Barrier barrier = *trigger_;
@@ -50,7 +51,7 @@ void Task::await(const Barrier& barrier) {
   if (!awaited_ || awaited_->barrier.checkpoint < barrier.checkpoint) {
     note_phase(barrier.checkpoint, wire::CheckpointPhase::Aligning);
     awaited_ = Awaited{barrier, now + (switching ? std::min(kSwitchingLimit, options_.alignment_limit) : options_.alignment_limit)};
-    if (transactions_) extend_alignment();
+    if (transactions_) awaited_->due = transactions_->begin_alignment(barrier, awaited_->due);
     if (switching && rest_) rest_until(now + kRestForBarrier);
     else if (barrier.mode != Barrier::Mode::Draining) rest_.reset();
   }
@@ -59,13 +60,21 @@ void Task::await(const Barrier& barrier) {
   else if (!barrier.consistent) awaited_->due = std::min(awaited_->due, now + options_.alignment_limit);
 }
 
+bool Task::step_held_barrier() {
+  using Step = TaskTransactions::Step;
+  const Barrier barrier = *transactions_->held_barrier();
+  const Step result = awaited_ ? transactions_->step_held_barrier(awaited_->due) : Step::Ready;
+  if (result == Step::Ready) snapshot(barrier);
+  return result != Step::Waiting;
+}
+
 void Task::overtake_if_due() {
   if (!awaited_ || finished_ || !may_overtake(awaited_->barrier)) return;
   const ProcessingTime now = environment_.now();
   if (now < awaited_->due) return environment_.wake_at(awaited_->due);
   if (!awaited_->overdrawn_from) awaited_->overdrawn_from = metrics_.records_out;
-  if (transactions_ && transactions_->held_barrier) {
-    if (passes_postponed(*transactions_->held_barrier)) step_held_barrier();
+  if (transactions_ && transactions_->held_barrier()) {
+    if (passes_postponed(*transactions_->held_barrier())) step_held_barrier();
     return;
   }
   if (gate_.all_ended()) return act_on_trigger();

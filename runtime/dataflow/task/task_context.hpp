@@ -89,7 +89,7 @@ class Task::Context final : public OperatorContext, public TaskServices {
   Downstream downstream() const override { return task_.nodes_[node_].downstream; }
   bool flushes() const override { return task_.options_.flushes; }
   void postpone_flush() override {
-    if (flushes()) task_.transactions_->flush_postponed = true;
+    if (flushes()) task_.transactions_->postpone_flush();
   }
   std::size_t buffer_limit(std::size_t wanted_bytes) override {
     const MemoryLimit* memory = task_.options_.memory.get();
@@ -99,7 +99,7 @@ class Task::Context final : public OperatorContext, public TaskServices {
   }
   bool lacks_memory() override { return task_.lacks_memory(); }
   bool is_consistent() const override { return !task_.snapshot_ || task_.snapshot_->barrier.consistent; }
-  CommitGroupSlot* commit_group() override { return task_.nodes_[node_].in_commit_group ? &task_.transactions_->commit_group : nullptr; }
+  CommitGroupSlot* commit_group() override { return task_.nodes_[node_].in_commit_group ? &task_.transactions_->commit_group() : nullptr; }
   bool port_accepts(std::uint32_t port) override;
   void end_port(std::uint32_t port, EventTime reached) override;
   bool may_be_replayed() const override {
@@ -110,6 +110,13 @@ class Task::Context final : public OperatorContext, public TaskServices {
     return inputs.empty() ? nullptr : &inputs.front();
   }
   SinkFeedbackPtr sink_feedback() override { return sink_feedback_; }
+
+  /// The task delivers records and watermarks through these functions, which hold the records that are late in their own split
+  /// (late_records.hpp).
+  void hold_late_records();
+  void call_operator(BatchPtr batch, std::uint32_t input);
+  bool release_due();
+  Progress advance(EventTime watermark);
 
   EventTime watermark_ = EventTime::min();
   std::optional<ProcessingTime> wake_;

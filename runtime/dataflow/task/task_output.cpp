@@ -41,11 +41,11 @@ void Task::call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input)
   if (overdrawn_) pace_.took(node, batch->size());
   if (LateRecords* late = contexts_[node]->late_; late != nullptr && !late->passes(*batch, input)) {
     late->add(std::move(batch), input);
-    while (node > 0 && release_due(node)) {  // the head takes them in steps of their own
+    while (node > 0 && contexts_[node]->release_due()) {  // the head takes them in steps of their own
     }
     return;
   }
-  if (!writes_records(nodes_[node])) return call_operator(node, std::move(batch), input);
+  if (!writes_records(nodes_[node])) return contexts_[node]->call_operator(std::move(batch), input);
   metrics_.records_written += batch->size();
   if (watcher_) watcher_(node, 0, *batch);
   if (meter_ && overdrawn_) meter_->writes(node, batch->size(), batch->origin.read_ns);
@@ -177,7 +177,7 @@ void Task::watermark_reached(std::uint32_t node, EventTime time) {
   const Origin origin = origin_;  // of the batch in which the watermark was made, which goes on afterwards
   enter(node);
   origin_.read_ns = origin.read_ns;
-  while (advance(node, time) == Progress::More) {}
+  while (contexts_[node]->advance(time) == Progress::More) {}
   if (!nodes_[node].op->makes_watermarks()) forward_watermark(node, time);
   origin_ = origin;
 }

@@ -15,7 +15,8 @@ WEIR_RECORD(TaskMeta, watermark, finished);
 
 void Task::make_contexts() {
   source_ = dynamic_cast<SourceOperator*>(nodes_.front().op.get());
-  if (nodes_.front().whole_transactions || nodes_.front().whole_updates || options_.flushes) track_transactions();
+  if (nodes_.front().whole_transactions || nodes_.front().whole_updates || options_.flushes)
+    transactions_ = std::make_unique<TaskTransactions>(nodes_, options_, environment_, [this](std::uint32_t node) { enter(node); });
   const KeyOwnership ownership{KeyRanges{options_.parallelism, options_.key_groups, options_.cuts}.of(options_.task), options_.key_groups};
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     TaskNode& node = nodes_[index];
@@ -46,13 +47,20 @@ void Task::open(std::uint32_t node) {
   const MetricScope scope(nodes_[node].metrics.get());
   nodes_[node].op->open(*contexts_[node]);
   nodes_[node].metrics->check();
-  hold_late_records(node);
+  contexts_[node]->hold_late_records();
   refuse_unclaimed(node);
 }
 
 void Task::refuse_unclaimed(std::uint32_t node) {
   for (const std::string& state : contexts_[node]->state().unclaimed()) require_dropped(nodes_[node].name, state, options_.drop_state);
   contexts_[node]->state().drop_unclaimed();
+}
+
+void Task::restore_late_records() {
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+    enter(node);
+    if (contexts_[node]->late_ != nullptr) contexts_[node]->late_->load();
+  }
 }
 
 void Task::restore_channels() {

@@ -23,8 +23,7 @@ void Task::on_complete(CheckpointId checkpoint) {
   if (checkpoint == last_frozen_) options_.isolating = false;
   if (checkpoint == last_frozen_ && disk_.is_used()) options_.disk->stores->drop_abandoned_copies();
   last_complete_ = std::max(last_complete_, checkpoint);
-  if (transactions_ && checkpoint == last_frozen_ && !awaited_ && !transactions_->duration)
-    transactions_->duration = environment_.now() - transactions_->triggered;
+  if (transactions_ && checkpoint == last_frozen_ && !awaited_) transactions_->on_complete();
   limit_rest(checkpoint);
   note_phase(checkpoint, wire::CheckpointPhase::Done);
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
@@ -45,10 +44,7 @@ void Task::on_abandoned(CheckpointId checkpoint) {
   if (awaited_ && awaited_->barrier.checkpoint <= checkpoint) awaited_.reset();
   if (rest_ && rest_->checkpoint <= checkpoint) rest_.reset();
   if (trigger_ && trigger_->checkpoint <= checkpoint) trigger_.reset();
-  if (transactions_ && transactions_->held_barrier && transactions_->held_barrier->checkpoint <= checkpoint) {
-    transactions_->held_barrier.reset();
-    snapshotter_.drop_recorded();
-  }
+  if (transactions_ && transactions_->abandon(checkpoint)) snapshotter_.drop_recorded();
   if (last_frozen_ <= checkpoint) written_at_end_.reset();
   if (snapshot_ && snapshot_->barrier.checkpoint <= checkpoint) {
     snapshotter_.discard();
@@ -69,7 +65,11 @@ void Task::snapshot(const Barrier& barrier) {
   note_phase(barrier.checkpoint, wire::CheckpointPhase::Writing);
   snapshot_ = Snapshot{barrier, due};
   snapshotter_.begin(barrier, last_frozen_);
-  if (transactions_) judge_snapshot();
+  if (transactions_) {
+    snapshot_->barrier.consistent = transactions_->begin_snapshot(snapshot_->barrier) && postponed_.empty();
+    // The longer alignment timeout serves only a consistent snapshot.
+    if (!snapshot_->barrier.consistent) snapshot_->due = std::min(due, environment_.now() + options_.alignment_limit);
+  }
   const bool drains = transactions_ && snapshot_->barrier.consistent;
   last_snapshot_ = barrier.afterwards == Barrier::Afterwards::End;
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
@@ -80,8 +80,7 @@ void Task::snapshot(const Barrier& barrier) {
   }
   last_snapshot_ = false;
   last_frozen_ = barrier.checkpoint;
-  if (options_.flushes && !std::exchange(transactions_->flush_postponed, false) && snapshot_->barrier.consistent)
-    transactions_->flushed = barrier.checkpoint;
+  if (options_.flushes) transactions_->on_prepared(snapshot_->barrier);
   if (barrier.afterwards == Barrier::Afterwards::End) written_at_end_ = metrics_.records_written;
   if (barrier.afterwards == Barrier::Afterwards::Hold) held_at_ = barrier.checkpoint;
   rest_if_slow(barrier);
@@ -104,6 +103,8 @@ void Task::snapshot(const Barrier& barrier) {
   count_snapshot_step(metrics_, environment_.ticks_ns() - start);
   check_snapshot_done();
 }
+
+CheckpointId Task::last_flushed() const { return options_.flushes ? transactions_->last_flushed() : last_frozen_; }
 
 /// The watermark of an operator further down the chain is the head's, or of its own making and in its state.
 TaskMeta Task::meta() const {
