@@ -17,7 +17,7 @@ struct InputChannel {
   Kind kind = Kind::Ordinary;
   /// Channels of the same number come from tasks that hear the same of event time: where one is no longer idle, the others soon are not.
   std::optional<std::uint32_t> together = {};
-  /// Whether its records in flight can be dealt to other tasks of the operator, and each key's order is kept.
+  /// Whether its records in flight can be repartitioned among the operator's tasks without changing the order of any key.
   bool dealable = true;
   /// Whether the sender has no other channel on this edge. The task then passes its listings on, since it cannot compare them with those
   /// of the sender's sibling tasks.

@@ -18,6 +18,7 @@ std::uint32_t TaskRestorer::fill_channel(InputGate& gate, std::uint32_t channel,
     }
     for (BatchPtr& part : parts_of(take_batch(elements[i]))) {
       ++batches;
+      // The first elements may have been repartitioned by a rescale. The gate delivers those first.
       gate.restore(channel, std::move(part), i < input.dealt ? InputGate::Age::Dealt : InputGate::Age::Ordinary);
     }
   }
