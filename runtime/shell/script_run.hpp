@@ -15,6 +15,7 @@
 #include <weir/shell/python_job.hpp>
 #include <weir/shell/script_comparison.hpp>
 #include <weir/sql/script.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir::shell {
 

@@ -11,6 +11,7 @@
 
 #include <weir/cli/printable.hpp>
 #include <weir/connectors/text_encoding.hpp>
+#include <weir/state/storage_location.hpp>
 #include <weir/tables/table_modules.hpp>
 
 namespace weir::shell {

@@ -16,6 +16,7 @@
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
 #include <weir/shell/state_changes.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir::shell {
 namespace {

@@ -7,6 +7,7 @@
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/parser.hpp>
 #include <weir/sql/table_problems.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir::sql {
 namespace {

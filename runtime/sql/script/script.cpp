@@ -19,6 +19,7 @@
 #include <weir/sql/table_locations.hpp>
 #include <weir/sql/user_functions.hpp>
 #include <weir/sql/view_source.hpp>
+#include <weir/state/storage_location.hpp>
 
 namespace weir::sql {
 namespace {

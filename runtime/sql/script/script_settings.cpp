@@ -9,6 +9,7 @@
 #include <weir/rows/time_zone.hpp>
 #include <weir/sql/code_settings.hpp>
 #include <weir/state/key_group.hpp>
+#include <weir/state/storage_location.hpp>
 #include <weir/tables/option_typos.hpp>
 #include <weir/tables/table_options.hpp>
 

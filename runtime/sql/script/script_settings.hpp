@@ -9,7 +9,11 @@
 #include <vector>
 
 #include <weir/sql/syntax.hpp>
-#include <weir/state/storage_location.hpp>
+#include <weir/state/publish_after.hpp>
+
+namespace weir {
+struct CheckpointStorage;
+}  // namespace weir
 
 namespace weir::sql {
 
@@ -46,7 +50,7 @@ struct ScriptSettings {
   std::string savepoint_directory = {};                    // execution.checkpointing.savepoint-dir
   std::optional<std::uint32_t> retained_checkpoints = {};  // execution.checkpointing.num-retained
   std::optional<PublishAfter> publish_after = {};          // weir.checkpointing.publish-after
-  StorageSettings storage = {};                            // s3.* and hdfs.*
+  std::map<std::string, std::string> storage = {};         // s3.* and hdfs.*, as StorageSettings
 
   Dialect dialect = Dialect::Script;    // no SET changes it
   PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
