@@ -45,13 +45,15 @@ class KeyedRows : public ContextOperator {
     if (time_to_live_) table_->expire(context().now());
     table_->fetch(keys_.all());
     table().prefetch(keys_.all());
-    for (std::size_t row = 0; row < rows.size(); ++row) {
-      time_ = rows.times[row];
-      if (rows.sign(row) > 0) add(keys_[row], packed_[row]);
-      else retract(keys_[row], packed_[row]);
+    input_ = &rows;
+    for (row_ = 0; row_ < rows.size(); ++row_) {
+      time_ = rows.times[row_];
+      if (rows.sign(row_) > 0) add(keys_[row_], packed_[row_]);
+      else retract(keys_[row_], packed_[row_]);
     }
     if (time_to_live_) renew_keys(context().now());
     flush();
+    input_ = nullptr;
   }
 
  protected:
@@ -63,7 +65,19 @@ class KeyedRows : public ContextOperator {
   RowTable& table() { return table_->entries(); }
   void erase(Slot slot) { table_->erase(slot); }
   bool keys_expire() const { return table_->expires(); }
+  /// Whether the next input row adds a row with the current key, as in an update.
+  bool is_added_next() const {
+    return row_ + 1 < input_->size() && input_->sign(row_ + 1) > 0 && keys_[row_ + 1].bytes == keys_[row_].bytes;
+  }
+  /// Emits the current input row. If a batch consists of exactly the input's rows, it shares their columns.
+  void forward(Sign sign) {
+    if (forwarded_ != row_ || pending_.size() > 0) return send(packed_[row_], sign);
+    ++forwarded_;
+    signs_.push_back(sign);
+    times_.push_back(time_);
+  }
   void send(std::string_view row, Sign sign) {
+    copy_forwarded();
     pending_.add(row);
     signs_.push_back(sign);
     times_.push_back(time_);
@@ -71,7 +85,7 @@ class KeyedRows : public ContextOperator {
   bool has_batch() { return pending_.size() >= context().batch_records() || pending_.bytes() >= kStepBytes; }
   void flush() {
     if (times_.empty()) return;
-    RowBatchPtr batch = make_batch(type_, std::exchange(pending_, {}).take(type_->fields()), times_.size());
+    RowBatchPtr batch = make_batch(type_, take_columns(), times_.size());
     if (type_->has_signs()) batch->signs = std::move(signs_);
     signs_.clear();
     batch->times = std::exchange(times_, {});
@@ -79,6 +93,19 @@ class KeyedRows : public ContextOperator {
   }
 
  private:
+  void copy_forwarded() {
+    for (std::size_t row = 0; row < forwarded_; ++row) pending_.add(packed_[row]);
+    forwarded_ = 0;
+  }
+  Vectors take_columns() {
+    if (input_ != nullptr && forwarded_ == input_->size()) {
+      forwarded_ = 0;
+      return input_->columns;
+    }
+    copy_forwarded();
+    return std::exchange(pending_, {}).take(type_->fields());
+  }
+
   void renew_keys(ProcessingTime now) {
     for (const RowKey& key : keys_.all()) {
       if (const Slot slot = table().find(key); slot != kNoSlot) table_->prolong(slot, now);
@@ -91,7 +118,12 @@ class KeyedRows : public ContextOperator {
   std::optional<ExpiringTable> table_;
   RowKeys keys_;
   PackedRows packed_;
-  CopiedRows pending_;  // the next output batch, with its signs and times
+  const RowBatch* input_ = nullptr;  // during process()
+  std::size_t row_ = 0;
+
+  // The next output batch is either the first `forwarded_` rows of the input, or `pending_`.
+  std::size_t forwarded_ = 0;
+  CopiedRows pending_;
   std::vector<Sign> signs_;
   std::vector<EventTime> times_;
   EventTime time_ = EventTime::min();  // the event time of the last row
@@ -114,7 +146,7 @@ class ChangesOfUpserts final : public KeyedRows, public CurrentRows {
     if (!is_new && table().value(slot) == row && !keys_expire()) return;
     if (!is_new) send(table().value(slot), -1);
     table().assign(slot, row);
-    send(row, 1);
+    forward(1);
   }
   void retract(const RowKey& key, std::string_view) override {
     const Slot slot = table().find(key);
@@ -141,12 +173,12 @@ class UpsertsOfChanges final : public KeyedRows {
   }
 
   void add(const RowKey& key, std::string_view row) override {
-    const Slot slot = table().find_or_add(key).first;
-    const std::size_t before = table().value(slot).size();
+    const auto [slot, is_new] = table().find_or_add(key, row.size() + sizeof(Size));
+    const std::size_t before = is_new ? 0 : table().value(slot).size();
     const auto size = static_cast<Size>(row.size());
     char* const to = table().resize(slot, before + size + sizeof size).data() + before;
     std::memcpy(to + row.copy(to, size), &size, sizeof size);
-    send(row, before == 0 ? kInsertion : Sign{1});
+    forward(before == 0 ? kInsertion : Sign{1});
   }
   /// Among equal rows the oldest is removed, as in Flink.
   void retract(const RowKey& key, std::string_view row) override {
@@ -162,10 +194,11 @@ class UpsertsOfChanges final : public KeyedRows {
     if (begin == std::string_view::npos) return;
     const std::size_t end = begin + row.size() + sizeof(Size);
     if (end - begin == all.size()) {
-      send(row, -1);
-      return erase(slot);
+      forward(-1);
+      if (!is_added_next()) return erase(slot);
+    } else if (end == all.size()) {
+      send(last_of(all.substr(0, begin)), 1);
     }
-    if (end == all.size()) send(last_of(all.substr(0, begin)), 1);
     const std::span<char> bytes = table().edit(slot);
     std::memmove(bytes.data() + begin, bytes.data() + end, bytes.size() - end);
     table().resize(slot, bytes.size() - (end - begin));
@@ -207,11 +240,11 @@ class RowsAsTheyCame final : public KeyedRows {
     const Count earlier = is_new ? 0 : earlier_count(slot) + 1;
     if (!is_new) earlier_->assign(earlier_->find_or_add(numbered(earlier - 1, key)).first, newest(slot));
     set_newest(slot, earlier, row);
-    send(row, 1);
+    forward(1);
   }
-  void retract(const RowKey& key, std::string_view row) override {
+  void retract(const RowKey& key, std::string_view) override {
     const Slot slot = table().find(key);
-    if (slot == kNoSlot && unknown_ == UnknownRetractions::Forward) send(row, -1);
+    if (slot == kNoSlot && unknown_ == UnknownRetractions::Forward) forward(-1);
     if (slot == kNoSlot) return;
     send(newest(slot), -1);
     const Count earlier = earlier_count(slot);
