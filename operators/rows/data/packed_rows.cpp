@@ -24,7 +24,7 @@ constexpr std::size_t kRowsInCache = 64;     // this many rows stay in the L1 ca
 
 template <class T>
 constexpr std::size_t most_bytes_of(const T& entry) {
-  if constexpr (std::is_same_v<T, Text>) return kMostVarintBytes + entry.size();
+  if constexpr (std::is_same_v<T, Text>) return kMostVarintBytes + std::max<std::size_t>(entry.size(), Text::kInside);
   else return sizeof entry > 8 ? kMostNumberBytes : 9;
 }
 
@@ -32,7 +32,8 @@ template <class T>
 [[gnu::always_inline]] inline char* put_entry(char* to, const T& entry) {
   if constexpr (std::is_same_v<T, Text>) {
     to = write_varint(to, entry.size() + 1);
-    std::memcpy(to, entry.data(), entry.size());
+    if (entry.size() <= Text::kInside) std::memcpy(to, entry.data(), Text::kInside);  // a constant size needs no call
+    else std::memcpy(to, entry.data(), entry.size());
     return to + entry.size();
   } else if constexpr (std::is_floating_point_v<T>) {
     const double number = std::isnan(entry) ? std::numeric_limits<double>::quiet_NaN() : entry;

@@ -68,14 +68,20 @@ RowTable::~RowTable() {
 void RowTable::prefetch(std::span<const RowKey> keys) const {
   fetch_all(keys);
   if (index_.size() < kCachedEntries) return;
-  for (std::size_t i = 0; i < keys.size() + kLookupsAhead; ++i) {
+  const auto likely_entry = [&](std::size_t i, std::size_t lag) -> const Head* {
+    const Slot slot = i >= lag && i - lag < keys.size() ? index_.guess(keys[i - lag].hash) : kNoSlot;
+    return slot < slots_ ? &head(slot) : nullptr;
+  };
+  // A lookup reads the index, the entry, and the bytes of a large entry. Each of these loads gives the address of the next.
+  const bool has_large_entries = outside_bytes_ > 0;
+  for (std::size_t i = 0; i < keys.size() + (has_large_entries ? 2 : 1) * kLookupsAhead; ++i) {
     if (i < keys.size()) index_.prefetch(keys[i].hash);
-    if (i < kLookupsAhead) continue;
-    const Slot slot = index_.guess(keys[i - kLookupsAhead].hash);
-    if (slot >= slots_) continue;
-    const char* const entry = reinterpret_cast<const char*>(&head(slot));
-    __builtin_prefetch(entry, 1);
-    __builtin_prefetch(entry + entry_bytes_ - 1, 1);
+    if (const Head* entry = likely_entry(i, kLookupsAhead)) {
+      __builtin_prefetch(entry, 1);
+      __builtin_prefetch(reinterpret_cast<const char*>(entry) + entry_bytes_ - 1, 1);
+    }
+    if (const Head* entry = has_large_entries ? likely_entry(i, 2 * kLookupsAhead) : nullptr)
+      prefetch_bytes({bytes_of(*entry), entry->outside_bytes});
   }
 }
 

@@ -3,9 +3,15 @@
 #include <algorithm>
 #include <cstddef>
 
+#include <weir/base/prefetch.hpp>
 #include <weir/state/stored_time_to_live.hpp>
 
 namespace weir::rows {
+namespace {
+
+constexpr std::size_t kCachedCountedRows = 1 << 15;  // for fewer, prefetching costs more than the cache misses
+
+}  // namespace
 
 CountedRows::CountedRows(OperatorState& state, const std::string& name) : may_page_(state.scope().disk != nullptr), large_(state, name) {
   static_assert(offsetof(Value, until) == kDeadlineOffset && offsetof(LargeCountedKeys::Counts, until) == kDeadlineOffset);
@@ -105,8 +111,7 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
 }
 
 void CountedRows::prepare_changes(JoinInput& input, std::size_t first, std::size_t end) {
-  constexpr std::size_t kCachedRows = 1 << 15;  // for fewer, hashing each row twice costs more than the cache misses
-  if (table_->size() < kCachedRows || table_->is_on_disk()) return;
+  if (table_->size() < kCachedCountedRows || table_->is_on_disk()) return;
   prepared_.clear();
   for (std::size_t row = first; row < end; ++row) {
     const RowKey& key = input.key(row);
@@ -118,6 +123,13 @@ void CountedRows::prepare_changes(JoinInput& input, std::size_t first, std::size
 
 void CountedRows::prepare(std::span<const RowKey> keys) const {
   for (const RowKey& key : keys) oldest_.prefetch(key.hash);
+  if (table_->size() < kCachedCountedRows) return;
+  for (const RowKey& key : keys) {
+    const Slot slot = oldest_.guess(key.hash);
+    if (slot >= links_.size()) continue;
+    __builtin_prefetch(&links_[slot]);
+    prefetch_bytes(table_->key(slot).bytes);
+  }
 }
 
 void CountedRows::find(const RowKey& key, std::uint32_t probe, JoinMatches& found) {
