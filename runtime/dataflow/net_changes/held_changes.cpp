@@ -58,7 +58,7 @@ std::size_t HeldChanges::add(std::size_t index, const Arrival& arrival, History 
   }
   if (is_deletion && newest.is_new) {
     forget(index);
-    ++omitted_deletions_;
+    has_omitted_deletion_ = true;
     return 0;
   }
   newest.sequence = ++last_sequence_;

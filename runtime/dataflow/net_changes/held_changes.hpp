@@ -49,8 +49,8 @@ class HeldChanges {
   /// For state on disk, it can be false until the next release although nothing is held.
   bool empty() const;
   std::int64_t last_sequence() const { return last_sequence_; }
-  /// The deletions that have cancelled an insertion since the task began.
-  std::uint64_t omitted_deletions() const { return omitted_deletions_; }
+  /// Whether a deletion has cancelled an insertion since the task began.
+  bool has_omitted_deletion() const { return has_omitted_deletion_; }
 
  private:
   using EntryKey = Scoped<StateKey, std::int64_t>;
@@ -70,7 +70,7 @@ class HeldChanges {
   StateTable<EntryKey, HeldChange>& table_;
   const std::uint32_t groups_;
   std::int64_t last_sequence_;
-  std::uint64_t omitted_deletions_ = 0;
+  bool has_omitted_deletion_ = false;
   std::vector<EntryKey> keys_;  // of the prepared batch
   std::vector<Lookup> lookups_;
   EntryKey removed_key_;  // reuses its memory

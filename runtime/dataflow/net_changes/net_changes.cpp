@@ -60,7 +60,7 @@ class NetChanges : public Operator, public ChangeHolder {
     if (held_->is_releasing() && !paused_until_) pass_on(2 * batch->size());
     if (BatchPtr unheld = hold(std::move(batch))) sink_->process(std::move(unheld), input);
     if (options_.hold != Hold::UntilEnd) limit_holding();
-    if (held_->omitted_deletions() > 0 && std::exchange(options_.may_replay, false)) {
+    if (held_->has_omitted_deletion() && std::exchange(options_.may_replay, false)) {
       warn(context_->name(),
            "keys that the input inserts and then deletes are left as they are in the target; if an earlier run has written them, start the "
            "job over with 'sink.net-changes' = 'all-deletions'");
