@@ -253,10 +253,11 @@ if(WEIR_BUILD_TESTS)
     list(APPEND sql_programs ${programs})
   endforeach()
   list(FILTER sql_programs EXCLUDE REGEX "/backfill_long.py$")
-  foreach(job RANGE 19)
-    add_test(NAME sql/backfill_${job}_long
-      COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/backfill/backfill_long.py" ManyEdits.test_job_${job})
-    set_tests_properties(sql/backfill_${job}_long PROPERTIES LABELS "sql;long" TIMEOUT 900
+  foreach(shard RANGE 19)
+    add_test(NAME sql/backfill_${shard}_long
+      COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/backfill/backfill_long.py" ManyEdits.test_job_${shard})
+    add_test(NAME sql/matrix_${shard}_long COMMAND Python3::Interpreter ${unittest} "${CMAKE_CURRENT_SOURCE_DIR}/sql/matrix_long.py" ${shard} 20)
+    set_tests_properties(sql/backfill_${shard}_long sql/matrix_${shard}_long PROPERTIES LABELS "sql;long"
       ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir_core>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/sql")
   endforeach()
   foreach(program IN LISTS sql_programs)
@@ -270,7 +271,6 @@ if(WEIR_BUILD_TESTS)
       ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir_core>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/sql")
   endforeach()
   set_tests_properties(sql/soak_long sql/random_queries_long PROPERTIES TIMEOUT 4500)
-  set_tests_properties(sql/matrix_long PROPERTIES TIMEOUT 14400)
   add_test(NAME sql/python COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/python/run.py")
   set_tests_properties(sql/python PROPERTIES LABELS sql TIMEOUT 1800 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir_core>")
   add_custom_target(dashboard)

@@ -1,11 +1,23 @@
 #!/usr/bin/env python3
-"""Every combination of matrix.py with one format of each kind of decoder, and a pairwise cover with the other formats."""
+"""usage: matrix_long.py [SHARD SHARDS]
 
+Without arguments, runs a pairwise cover of all of matrix.py. The shards, which count from 0, together run every combination with one
+format of each kind of decoder. That takes hours, so each shard is a test of its own, and a random sample of the whole.
+"""
+
+import random
 import sys
 
 import matrix
+from run import SEED
 
 IN_FULL = {"json", "csv", "debezium-json", "avro-confluent", "parquet", "native"}
 
 everything = matrix.combinations("*")
-sys.exit(matrix.run(matrix.pairwise_cover(everything, [each for each in everything if each.format in IN_FULL])))
+if len(sys.argv) == 1:
+    sys.exit(matrix.run(matrix.pairwise_cover(everything)))
+
+shard, shards = map(int, sys.argv[1:])
+chosen = sorted(each for each in everything if each.format in IN_FULL)
+random.Random(SEED).shuffle(chosen)
+sys.exit(matrix.run(chosen[shard::shards]))
