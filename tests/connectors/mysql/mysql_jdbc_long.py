@@ -6,6 +6,10 @@ import subprocess
 import sys
 from pathlib import Path
 
+RUNNER = Path(__file__).resolve().parents[2] / "skips/run_unittest.py"
+
 for version in ("8.4", "9"):
     for name in ("mysql_jdbc_test.py", "jdbc_catalog_test.py"):
-        subprocess.run([sys.executable, "-B", Path(__file__).with_name(name)], env={**os.environ, "WEIR_MYSQL": version}, check=True)
+        command = [sys.executable, "-B", RUNNER, Path(__file__).with_name(name)]
+        if status := subprocess.run(command, env={**os.environ, "WEIR_MYSQL": version}, check=False).returncode:
+            sys.exit(status)
