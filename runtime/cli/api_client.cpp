@@ -25,7 +25,8 @@ namespace {
 
 constexpr auto kConnect = std::chrono::seconds(3);   // to a node that does not answer at all
 constexpr auto kRead = std::chrono::seconds(15);     // for what a node knows, or the leader, once there is one
-constexpr auto kAnswer = std::chrono::seconds(120);  // a submit waits until a worker has looked at the job and the log has it
+constexpr auto kAnswer = std::chrono::seconds(120);  // for a change that must reach the log, or a savepoint
+constexpr auto kPlanning = std::chrono::seconds(600);  // an upgrade plans five times, each for up to 100 s (process_timeout.hpp)
 constexpr std::size_t kLongestMessage = 500;
 const std::string kApi = "/api/v1";
 
@@ -160,6 +161,10 @@ std::string ApiClient::post_idempotent(const std::string& path, const std::strin
   return send({.method = "POST", .path = path, .body = json, .type = "application/json", .idempotent = nodes_.size() > 1});
 }
 
+std::string ApiClient::post_job(const std::string& path, const std::string& json) {
+  return send({.method = "POST", .path = path, .body = json, .type = "application/json", .plans_job = true});
+}
+
 void ApiClient::remove(const std::string& path) { send({"DELETE", path, "", ""}); }
 
 std::string ApiClient::post_file(const std::string& path, const std::filesystem::path& file) {
@@ -196,7 +201,7 @@ std::string ApiClient::send(const Request& request) {
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const Address node = nodes_[i];
     const auto client = client_of(node, token_, ca_);
-    client->set_read_timeout(request.idempotent ? patience_.value_or(kRead) : kAnswer);
+    client->set_read_timeout(request.idempotent ? patience_.value_or(kRead) : request.plans_job ? kPlanning : kAnswer);
     const std::string path = kApi + request.path;
     const httplib::Result result = request.method == "GET"      ? client->Get(path)
                                    : request.method == "DELETE" ? client->Delete(path)

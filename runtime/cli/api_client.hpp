@@ -46,6 +46,8 @@ class ApiClient {
   std::string post(const std::string& path, const std::string& json = "{}");
   /// For a request that is answered quickly and may be made twice. Like a GET, it goes on to the next node when one hangs or hangs up.
   std::string post_idempotent(const std::string& path, const std::string& json);
+  /// For a request that makes the node plan a job, which may take minutes on a busy machine.
+  std::string post_job(const std::string& path, const std::string& json);
   /// DELETE, which answers without a body.
   void remove(const std::string& path);
   std::string post_file(const std::string& path, const std::filesystem::path& file);
@@ -67,6 +69,7 @@ class ApiClient {
     std::string body;
     std::string type;
     bool idempotent = false;
+    bool plans_job = false;
   };
   std::string send(const Request& request);
 

@@ -104,7 +104,7 @@ api::ChangeInfo ChangeClient::change(std::uint64_t job, api::ChangeRequest reque
   const auto ask = [&] {
     if (request.bundle) supply_bundle(*request.bundle);
     const bool runs_code = request.bundle || request.restart;  // the node plans the job first, which may take long
-    return answer<api::ChangeInfo>(runs_code ? client_.post(path, json) : client_.post_idempotent(path, json));
+    return answer<api::ChangeInfo>(runs_code ? client_.post_job(path, json) : client_.post_idempotent(path, json));
   };
   return with_retries(ask, request.dry_run ? "" : "; to make the change at most once, retry with the token " + *request.token);
 }

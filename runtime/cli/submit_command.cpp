@@ -122,14 +122,14 @@ void cancel_if_duplicate(ApiClient& client, const api::SubmitRequest& request, c
 /// Throws what the submission would throw. A node before release 0.22 lacks the route, and would deny it to a developer.
 void require_acceptable(ApiClient& client, const api::SubmitRequest& request) {
   const std::string path = "/submissions/check";
-  if (client.get("/openapi.json").find(path) != std::string::npos) client.post(path, api::to_json(request));
+  if (client.get("/openapi.json").find(path) != std::string::npos) client.post_job(path, api::to_json(request));
   else client.warn_once("the node runs an earlier release, which cannot check the script's jobs before its first statement runs");
 }
 
 /// Returns the job's path in the API.
 std::string send_job(Invocation& invocation, const SubmitLine& line, ApiClient& client, api::SubmitRequest request, Waiting waiting) {
   request.token = new_token();
-  const std::string json = client.post("/jobs", api::to_json(request));
+  const std::string json = client.post_job("/jobs", api::to_json(request));
   const auto job = answer<api::JobInfo>(json);
   if (job.warning && !line.allows_duplicate) cancel_if_duplicate(client, request, job);
   const bool prints_answer = invocation.json && waiting == Waiting::UntilSubmitted;  // which has the warning as a field

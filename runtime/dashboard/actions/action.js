@@ -2,7 +2,7 @@
 import { ApiError, bullets, message_of, redraw, refresh, request, sleep, span } from '../base/base.js';
 
 const RETRY_TIMEOUT_MS = 30_000;  // an election takes seconds
-const REQUEST_TIMEOUT_MS = 120_000;  // the server may have to load code first
+const REQUEST_TIMEOUT_MS = 600_000;  // a busy server may need minutes to plan an upgrade
 const POLL_MS = 300;  // the interval at which progress is polled
 const DONE_SHOWN_MS = 20_000;  // how long a closed action's success is shown; a failure stays until it is seen
 
@@ -64,7 +64,7 @@ export class Action {
    * @param {() => Promise<unknown>} [earlier] looks up the result of a request whose response was lost @returns {Promise<any>}
    */
   async ask(path, body, earlier) {
-    const timeout_ms = body instanceof Blob ? 10 * REQUEST_TIMEOUT_MS : body ? REQUEST_TIMEOUT_MS : undefined;
+    const timeout_ms = body instanceof Blob ? 2 * REQUEST_TIMEOUT_MS : body ? REQUEST_TIMEOUT_MS : undefined;
     for (const until = performance.now() + RETRY_TIMEOUT_MS; ; await sleep(1000)) {
       try {
         return (this.#lost_response && await earlier?.()) || await request(body ? 'POST' : 'GET', path, body, { timeout_ms });

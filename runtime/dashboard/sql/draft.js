@@ -43,7 +43,7 @@ async function check(wanted, gone) {
   await sleep(checked?.error ? RETRY_MS : TYPING_MS);
   const body = script_request(), { script } = body;
   if (!gone.aborted && wanted === JSON.stringify(body)) {
-    checked = await request('POST', 'sql/check', body, { timeout_ms: 30_000 }).then((info) => ({ request: wanted, script, info }),
+    checked = await request('POST', 'sql/check', body, { timeout_ms: 120_000 }).then((info) => ({ request: wanted, script, info }),
       (error) => ({ request: error.status === 400 || error.status === 413 ? wanted : '', script, error: message_of(error) }));
     if (checked?.info?.errors.length === 0) planned = checked.info;
   }

@@ -63,7 +63,7 @@ export class Preview {
 
   /** @param {object} body */
   async #run(body) {
-    let answer = await request('POST', 'sql/previews', { ...body, rows: MAX_CHANGES }, { timeout_ms: 60_000 });
+    let answer = await request('POST', 'sql/previews', { ...body, rows: MAX_CHANGES }, { timeout_ms: 120_000 });
     const path = answer.id && `sql/previews/${answer.id}`;
     while (this.status === 'running') {
       this.#take(answer);

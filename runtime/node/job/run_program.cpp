@@ -12,27 +12,36 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <weir/node/process_timeout.hpp>
+
 namespace weir {
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 constexpr std::size_t kMostOutput = 1 << 20;
 
-/// Until the program closes its output. Nothing when that takes too long.
-std::optional<std::string> read_all(int output, SteadyClock::time_point end) {
+/// Does not reap the child.
+bool child_has_exited(pid_t child) {
+  siginfo_t info{};
+  return ::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
+}
+
+/// Returns nothing after the timeout. The end of the output does not mark the exit: the child may close it early, and a process that the
+/// child has started may keep it open.
+std::optional<std::string> read_until_exit(int output, pid_t child, ProcessTimeout timeout) {
   std::string text;
   std::array<char, 4096> piece{};
-  for (;;) {
-    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(end - SteadyClock::now());
-    if (left.count() <= 0) return std::nullopt;
-    pollfd readable{output, POLLIN, 0};
-    if (::poll(&readable, 1, static_cast<int>(left.count())) <= 0) continue;
+  pollfd readable{output, POLLIN, 0};
+  while (!timeout.has_expired(child)) {
+    const bool has_exited = child_has_exited(child);
+    const int wait_ms = readable.fd < 0 ? 1 : static_cast<int>(ProcessTimeout::kSampleInterval.count());
+    const int ready = ::poll(&readable, 1, has_exited ? 0 : wait_ms);
+    if (ready == 0 && has_exited) return text;
+    if (ready <= 0) continue;
     const ssize_t count = ::read(output, piece.data(), piece.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return text;
-    text.append(piece.data(), std::min(static_cast<std::size_t>(count), kMostOutput - text.size()));
+    if (count > 0) text.append(piece.data(), std::min(static_cast<std::size_t>(count), kMostOutput - text.size()));
+    else if (count == 0 || errno != EINTR) readable.fd = -1;  // poll() ignores it from now on, and the exit is usually imminent
   }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -51,7 +60,7 @@ Result<ProgramRun> run_program(const std::vector<std::string>& command, const Pr
     ::close(pipe[0]);
     return Error{std::string("cannot start a process: ") + std::strerror(errno)};
   }
-  auto output = read_all(pipe[0], SteadyClock::now() + limits.time);
+  auto output = read_until_exit(pipe[0], child, ProcessTimeout(limits.time));
   ::close(pipe[0]);
   if (!output) ::kill(child, SIGKILL);
   int status = 0;

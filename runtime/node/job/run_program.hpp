@@ -19,7 +19,7 @@ struct ProgramRun {
 };
 
 struct ProgramLimits {
-  std::chrono::milliseconds time;
+  std::chrono::milliseconds time;  // does not count waiting for a processor; see process_timeout.hpp
   std::uint64_t memory_bytes = 0;  // 0: no limit
 };
 

@@ -23,6 +23,7 @@ class LimitedProcess {
 
   /// The socket is non-blocking.
   int socket() const { return socket_.get(); }
+  pid_t id() const { return process_; }
 
  private:
   Descriptor socket_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/node/process_timeout.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
 #include <weir/shell/script_process.hpp>
@@ -83,10 +84,11 @@ void Preview::follow(const api::ScriptRequest& request) {
   const Clock::time_point began = Clock::now();
   const LimitedProcess process(kScriptProcessWord);
   PostgresChannel channel(process.socket());
+  ProcessTimeout planning(kLongestPlanning);
   channel.send(static_cast<char>(ScriptUse::Preview), api::to_json(request));
   channel.flush();
   for (bool has_plan = false; has_process();) {
-    if (!has_plan && Clock::now() > began + kLongestPlanning) return end("failed", kPlanningTooLong);
+    if (!has_plan && planning.has_expired(process.id())) return end("failed", kPlanningTooLong);
     if (Clock::now() > began + kLongestPreview) return end("limit", "the preview reached its time limit of 5 minutes");
     if (!becomes_readable(process.socket(), kLookAtPreview)) continue;
     channel.read_until(Clock::now() + kLongestPlanning);

@@ -13,6 +13,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_owner.hpp>
+#include <weir/node/process_timeout.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
 #include <weir/shell/preview_tables.hpp>
@@ -126,7 +127,7 @@ void serve_script(const api::ScriptRequest& request, ScriptUse use, PostgresChan
 int run_script_process() {
   enter_limits("weir script");
   silence_output();
-  ::alarm(static_cast<unsigned>((kLongestPlanning + kOrphanGrace).count()));
+  ::alarm(static_cast<unsigned>((ProcessTimeout::kWallClockFactor * kLongestPlanning + kOrphanGrace).count()));
   PostgresChannel channel(STDIN_FILENO);
   try {
     const auto use = static_cast<ScriptUse>(channel.read(1).front());

@@ -21,7 +21,7 @@ namespace weir::shell {
 inline constexpr std::string_view kScriptProcessWord = "script-process";
 
 inline constexpr std::size_t kLongestScriptMessage = 64 << 20;  // bytes
-inline constexpr std::chrono::seconds kLongestPlanning{20};     // the same timeout as for a submitted bundle
+inline constexpr std::chrono::seconds kLongestPlanning{20};     // a ProcessTimeout, the same as for a submitted bundle
 inline constexpr std::chrono::seconds kLongestPreview{300};     // long enough for several one-minute windows to close
 
 inline constexpr const char* kPlanningTooLong = "planning the script exceeded the timeout of 20 s";

@@ -8,6 +8,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/hex.hpp>
 #include <weir/node/job_owner.hpp>
+#include <weir/node/process_timeout.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
 #include <weir/shell/script_process.hpp>
@@ -50,13 +51,16 @@ ScriptReport interrupted_planning(const api::ScriptRequest& request, ScriptUse u
 
 /// Plans in a child process. This is the server's only catch site for planning.
 ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use) {
-  const auto deadline = std::chrono::steady_clock::now() + kLongestPlanning;
   try {
     const LimitedProcess process(kScriptProcessWord);
     PostgresChannel channel(process.socket());
-    channel.read_until(deadline);
+    ProcessTimeout timeout(kLongestPlanning);
     channel.send(static_cast<char>(use), api::to_json(request));
     channel.flush();
+    while (!becomes_readable(process.socket(), ProcessTimeout::kSampleInterval)) {
+      if (timeout.has_expired(process.id())) return interrupted_planning(request, use, kPlanningTooLong);
+    }
+    channel.read_until(std::chrono::steady_clock::now() + kLongestPlanning);
     channel.read(1);
     ScriptReport report{api::from_json<api::ScriptInfo>(channel.read_body(kLongestScriptMessage)).or_throw()};
     if (use != ScriptUse::Pack) return report;
@@ -68,7 +72,6 @@ ScriptReport planned_in_process(const api::ScriptRequest& request, ScriptUse use
     report.files = channel.read_body(kMostCodeBytes + kLongestScriptMessage);
     return report;
   } catch (const ConnectionOver&) {
-    if (std::chrono::steady_clock::now() >= deadline) return interrupted_planning(request, use, kPlanningTooLong);
     return interrupted_planning(request, use, "the process that plans the script ended without a result; the machine may be out of memory");
   } catch (...) {
     return interrupted_planning(request, use, current_exception_text());

@@ -26,3 +26,9 @@ TEST_CASE("of endless output a part is kept, and a program that does not end is 
   CHECK(shell("head -c 3000000 /dev/zero").or_throw().output.size() == 1 << 20);
   CHECK(!shell("while :; do :; done", std::chrono::milliseconds(50)));
 }
+
+TEST_CASE("a run ends when the program exits, and not when its output is closed") {
+  CHECK(!shell("exec >&- 2>&-; while :; do :; done", std::chrono::milliseconds(50)));
+  const auto run = shell("sleep 600 & echo $!").or_throw();
+  CHECK(::kill(std::stoi(run.output), SIGKILL) == 0);
+}
