@@ -32,6 +32,7 @@ struct WorkerLine {
   std::string backfill;
   std::string owner;
   std::string scratch;
+  std::string signature_cache;
   bool state = false;
   bool options = false;
   bool json_errors = false;
@@ -40,12 +41,21 @@ struct WorkerLine {
   PlanOptions plan;
 };
 
+ScriptLoader with_signature_cache(const ScriptLoader& load, const std::string& directory) {
+  if (directory.empty()) return load;
+  return [load, directory](ScriptBundle script) {
+    script.signature_cache = directory;
+    return load(script);
+  };
+}
+
 /// All that can be wrong here is what was submitted.
 void describe(const WorkerLine& line) {
   try {
     std::optional<BackfillRun> run;
     if (!line.backfill.empty()) run = wire::decode<BackfillRun>(bytes_from_base64(line.backfill).value_or("")).or_throw();
-    const auto bundle = LoadedBundle::load(line.describe, with_backfill(line.process.scripts, run)).or_throw();
+    const ScriptLoader scripts = with_signature_cache(line.process.scripts, line.signature_cache);
+    const auto bundle = LoadedBundle::load(line.describe, with_backfill(scripts, run)).or_throw();
     if (line.options) {
       std::cout << describe_options(bundle.job()) << '\n';
       return;
@@ -88,6 +98,8 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--describe", line->describe, "print the bundle's description and plan as JSON")->option_text("BUNDLE");
   command->add_flag("--state", line->state, "with --describe: print the state that its operators declare instead");
   command->add_option("--backfill", line->backfill, "with --state: the backfill to report on")->option_text("BASE64");
+  command->add_option("--signature-cache", line->signature_cache, "with --describe: cache the signatures of Java functions here")
+      ->option_text("DIR");
   command->add_flag("--options", line->options, "with --describe: print only the options that it takes");
   command->add_flag("--json-errors", line->json_errors, "with --describe: print an error as JSON too");
   add_repeatable_option(*command, "--set", line->settings, "NAME=VALUE", "set a job option");

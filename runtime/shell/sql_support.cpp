@@ -110,15 +110,29 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
   }
 }
 
-sql::PlannedScript plan_edited_script(const ScriptBundle& bundle, const Options& options) {
-  const sql::Script script = with_code(script_for_node(bundle, options), std::make_shared<ScriptCode>(bundle.files));
-  return plan_with_options(script, options, PythonJob(bundle.python).connectors());
-}
+/// Plans the edited script of a backfill. A job is built more than once, and all builds share the processes of that script's functions.
+class EditedScriptPlanner {
+ public:
+  explicit EditedScriptPlanner(std::string signature_cache) : signature_cache_(std::move(signature_cache)) {}
+
+  /// Every call must pass the same bundle. Not thread-safe.
+  sql::PlannedScript operator()(const ScriptBundle& bundle, const Options& options) {
+    if (!code_) code_ = std::make_shared<ScriptCode>(bundle.files, signature_cache_);
+    if (!python_) python_.emplace(bundle.python);
+    return plan_with_options(with_code(script_for_node(bundle, options), code_), options, python_->connectors());
+  }
+
+ private:
+  std::string signature_cache_;
+  std::shared_ptr<ScriptCode> code_;  // shared with the plans
+  std::optional<PythonJob> python_;
+};
 
 /// The graph reports its effects on the state of the encoded script `saved`, unless that is empty.
 JobDefinition job_restored_from(const ScriptBundle& bundle, const std::string& saved) {
   const auto build = [bundle, saved, python = PythonJob(bundle.python),
-                      code = std::make_shared<ScriptCode>(bundle.files)](const Options& options) {
+                      code = std::make_shared<ScriptCode>(bundle.files, bundle.signature_cache),
+                      plan_edited_script = BundlePlanner(EditedScriptPlanner(bundle.signature_cache))](const Options& options) {
     try {
       python.declare(options);
       rows::TableConnectors connectors = python.connectors();

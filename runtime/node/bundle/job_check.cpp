@@ -45,6 +45,7 @@ Result<std::string> described(const JobCheckOptions& options, const std::filesys
   if (request.key_groups) command.insert(command.end(), {"--key-groups", std::to_string(*request.key_groups)});
   for (const auto& [name, value] : request.options) command.insert(command.end(), {"--set", std::string(name).append("=").append(value)});
   command.emplace_back("--json-errors");
+  if (!options.signature_cache.empty()) command.push_back("--signature-cache=" + options.signature_cache.string());
   command.insert(command.end(), more.begin(), more.end());
   const auto run = run_program(command, {.time = kLimit, .memory_bytes = options.memory_bytes});
   if (!run) return Error{"the process that reads the bundle: " + run.error().message};

@@ -21,6 +21,7 @@ struct CheckedJob {
 struct JobCheckOptions {
   std::string program;             // the binary `weir`
   std::uint64_t memory_bytes = 0;  // that the process may have, as a worker; 0: no limit
+  std::filesystem::path signature_cache = {};  // see shell/signature_cache.hpp; empty: none
 };
 
 /// Runs `weir worker --describe`. The Error is what that says is wrong, or how it ended, in one line. Blocks.

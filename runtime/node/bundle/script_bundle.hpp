@@ -33,6 +33,7 @@ struct ScriptBundle {
   bool is_trial = false;      // not stored: a shadow run plans its sources in their trial mode
 
   std::optional<BackfillRun> backfill = {};  // not stored
+  std::string signature_cache = {};          // not stored: a directory; see shell/signature_cache.hpp
 };
 
 /// The `build` function of the returned job throws Failure for errors in the script.

@@ -200,7 +200,9 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.routes.recent = &services->recent();
   http_options.routes.bundles = &services->bundles();
   http_options.routes.defaults = submit_defaults(options);
-  const JobCheckOptions checking{program, options.worker.memory_bytes};
+  const JobCheckOptions checking{program, options.worker.memory_bytes, options.data / "signature-cache"};
+  std::error_code ignored;
+  std::filesystem::remove_all(checking.signature_cache, ignored);
   http_options.routes.check = [checking](const auto& bundle, const auto& request) { return check_job(checking, bundle, request); };
   http_options.routes.outline = [checking](const auto& bundle, const auto& request, const auto& backfill) {
     return outline_job(checking, bundle, request, backfill);

@@ -34,7 +34,7 @@ void restrict_data_to_owner(const std::filesystem::path& data) {
   namespace fs = std::filesystem;
   constexpr fs::perms kOthers = fs::perms::group_all | fs::perms::others_all;
   std::error_code ignored;  // some file systems have no modes
-  std::set<fs::path> own = {"identity", "identity.new", "lock", "lost+found"};
+  std::set<fs::path> own = {"identity", "identity.new", "lock", "lost+found", "signature-cache"};
   for (const char* part : {"bundles", "jobs", "log", "logs"}) {
     fs::create_directory(data / part, ignored);
     fs::permissions(data / part, kOthers, fs::perm_options::remove, ignored);

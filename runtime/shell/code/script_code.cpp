@@ -9,6 +9,8 @@
 #include <weir/base/confinement.hpp>
 #include <weir/base/sql_states.hpp>
 #include <weir/encoding/percent.hpp>
+#include <weir/node/sha256.hpp>
+#include <weir/rows/user_channel.hpp>
 #include <weir/shell/java_host.hpp>
 #include <weir/shell/python_process.hpp>
 
@@ -57,9 +59,16 @@ std::string read_code_tree(const std::filesystem::path& root, std::size_t room_b
   return tree.bytes();
 }
 
+std::string code_digest(std::string_view bytes) {
+  Sha256 digest;
+  digest.add(bytes);
+  return digest.text();
+}
+
 }  // namespace
 
-ScriptCode::ScriptCode(const std::string& archive) : reads_files_(false) {
+ScriptCode::ScriptCode(const std::string& archive, const std::string& signatures) : reads_files_(false) {
+  if (!signatures.empty()) signatures_.emplace(signatures);
   if (archive.empty()) return;
   for (rows::MessageReader parts(archive); !parts.at_end();) {
     const std::string path(parts.take());
@@ -74,9 +83,24 @@ std::shared_ptr<rows::PythonHost> ScriptCode::host(const sql::CodeEnvironment& e
   const std::scoped_lock lock(mutex_);
   std::shared_ptr<rows::PythonHost>& host = hosts_[environment];
   if (host) return host;
-  if (environment.language == "Java") host = std::make_shared<JavaHost>(setup_of(environment));
-  else host = std::make_shared<PythonPool>(setup_of(environment), "_udf.host", environment.interpreter);
+  std::string setup = setup_of(environment);
+  if (environment.language != "Java") return host = std::make_shared<PythonPool>(std::move(setup), "_udf.host", environment.interpreter);
+  const std::string digest = signatures_ ? code_digest(setup) : "";
+  host = std::make_shared<JavaHost>(std::move(setup));
+  if (signatures_) setup_digests_[host.get()] = digest;
   return host;
+}
+
+sql::FunctionProperties ScriptCode::properties(const rows::UserFunction& function, const rows::MessageWriter& request) {
+  const auto ask = [&] { return read_function_properties(rows::UserChannel(function, 0).ask(request)); };
+  const std::scoped_lock lock(mutex_);
+  const auto setup = setup_digests_.find(function.host.get());
+  if (!signatures_ || setup == setup_digests_.end()) return ask();
+  const std::string question = code_digest(rows::MessageWriter(request).add(function.implementation).add(setup->second).bytes());
+  if (auto cached = signatures_->find(question)) return *std::move(cached);
+  sql::FunctionProperties answer = ask();
+  signatures_->store(question, answer);
+  return answer;
 }
 
 std::string ScriptCode::setup_of(const sql::CodeEnvironment& environment) {

@@ -14,6 +14,7 @@
 #include <string>
 
 #include <weir/graph/stored_code.hpp>
+#include <weir/shell/signature_cache.hpp>
 #include <weir/sql/user_code.hpp>
 
 namespace weir::shell {
@@ -27,10 +28,11 @@ class ScriptCode final : public sql::UserCode {
   ScriptCode() = default;
   /// Also reads the code of stored functions.
   explicit ScriptCode(ReadStoredCode stored) : stored_(std::move(stored)) {}
-  /// Has only the files of the archive.
-  explicit ScriptCode(const std::string& archive);
+  /// Has only the files of the archive. `signatures` is the directory of a SignatureCache, or empty.
+  ScriptCode(const std::string& archive, const std::string& signatures);
 
   std::shared_ptr<rows::PythonHost> host(const sql::CodeEnvironment& environment) override;
+  sql::FunctionProperties properties(const rows::UserFunction& function, const rows::MessageWriter& request) override;
   /// Returns the tree of a file or a directory, and adds it to the archive.
   const std::string& read(const std::string& path);
   /// Empty if no host was needed.
@@ -45,6 +47,9 @@ class ScriptCode final : public sql::UserCode {
   std::size_t bytes_ = 0;
   std::map<std::string, std::string> trees_;
   std::map<sql::CodeEnvironment, std::shared_ptr<rows::PythonHost>> hosts_;  // shared with the plans
+  std::optional<SignatureCache> signatures_;
+  /// For the hosts whose answers are cached. Those of Python are not, since they depend on the installed packages.
+  std::map<const rows::PythonHost*, std::string> setup_digests_;
 };
 
 }  // namespace weir::shell

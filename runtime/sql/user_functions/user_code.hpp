@@ -1,13 +1,16 @@
 // The planner reads no file and starts no process itself. It asks a UserCode for the process that has a script's jars or Python files.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 namespace weir::rows {
+class MessageWriter;
 class PythonHost;
-}
+struct UserFunction;
+}  // namespace weir::rows
 
 namespace weir::sql {
 
@@ -24,11 +27,16 @@ struct CodeEnvironment {
   friend auto operator<=>(const CodeEnvironment&, const CodeEnvironment&) = default;
 };
 
+/// The keys are listed in user_functions.hpp.
+using FunctionProperties = std::map<std::string, std::string>;
+
 class UserCode {
  public:
   virtual ~UserCode() = default;
   /// Returns the same host for equal environments. Thread-safe. Throws Failure.
   virtual std::shared_ptr<rows::PythonHost> host(const CodeEnvironment& environment) = 0;
+  /// Answers a Describe or Bind request (rows/user_channel.hpp) for a function on one of these hosts. Thread-safe. Throws Failure.
+  virtual FunctionProperties properties(const rows::UserFunction& function, const rows::MessageWriter& request) = 0;
 };
 
 }  // namespace weir::sql

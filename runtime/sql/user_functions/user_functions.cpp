@@ -19,16 +19,6 @@ const rows::PythonConnector* pickling_job_of(const CatalogEntry& function, const
   return dynamic_cast<const rows::PythonConnector*>(found->second.get());
 }
 
-UserFunctions::Properties ask_for_properties(const rows::UserFunction& function, const rows::MessageWriter& request) {
-  rows::MessageReader answer = rows::UserChannel(function, 0).ask(request);
-  UserFunctions::Properties properties;
-  while (!answer.at_end()) {
-    const std::string key(answer.take());
-    properties[key] = answer.take();
-  }
-  return properties;
-}
-
 rows::DataType type_in_signature(const std::string& text, const rows::UserFunction& function) {
   ScriptText script("", text);
   try {
@@ -83,7 +73,7 @@ UserFunctions::Loaded& UserFunctions::load(const CatalogEntry& entry) {
   if (const auto known = std::ranges::find(variants, function, &Loaded::function); known != variants.end()) return *known;
   Loaded loaded{function, variants.size()};
   if (job == nullptr) {
-    loaded.description = ask_for_properties(function, rows::user_request(rows::UserRequest::Describe));
+    loaded.description = code_->properties(function, rows::user_request(rows::UserRequest::Describe));
   } else {
     for (const auto& [key, value] : entry.table.options) loaded.description[key.text] = value.text;
   }
@@ -98,7 +88,7 @@ std::shared_ptr<const rows::UserCall> UserFunctions::bind(const CatalogEntry& en
   Properties properties = loaded.description;
   if (pickling_job_of(entry, connectors_) == nullptr) {
     rows::MessageWriter request = rows::user_request(rows::UserRequest::Bind);
-    properties.merge(ask_for_properties(loaded.function, request.add(loaded.function.name).add_number(std::ssize(arguments)).add(encoded)));
+    properties.merge(code_->properties(loaded.function, request.add(loaded.function.name).add_number(std::ssize(arguments)).add(encoded)));
   }
   rows::UserSignature signature = user_signature_of(loaded.function, std::move(properties), arguments);
   signature.time_zone = settings_.time_zone;

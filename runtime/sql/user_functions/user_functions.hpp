@@ -24,7 +24,7 @@ namespace weir::sql {
 
 class UserFunctions {
  public:
-  using Properties = std::map<std::string, std::string>;
+  using Properties = FunctionProperties;
 
   /// Borrows the settings and the connectors. Without `code`, only the functions of a Python job can be called.
   UserFunctions(std::shared_ptr<UserCode> code, const ScriptSettings& settings, const rows::TableConnectors& connectors)
