@@ -48,6 +48,19 @@ std::vector<std::string> from_list(std::string_view list) {
   return items;
 }
 
+std::string list_of_pairs(const std::map<std::string, std::string>& pairs) {
+  std::vector<std::string> items;
+  for (const auto& [name, value] : pairs) items.insert(items.end(), {name, value});
+  return to_list(items);
+}
+
+std::map<std::string, std::string> pairs_of_list(std::string_view list) {
+  const std::vector<std::string> items = from_list(list);
+  std::map<std::string, std::string> pairs;
+  for (std::size_t at = 0; at + 1 < items.size(); at += 2) pairs[items[at]] = items[at + 1];
+  return pairs;
+}
+
 std::vector<std::string> incomplete_results(std::string_view list) {
   std::vector<std::string> names;
   for (const std::string& item : from_list(list)) {

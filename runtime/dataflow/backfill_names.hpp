@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,9 @@ bool is_hidden_edge(std::string_view label);
 /// Joins texts with ';', which is escaped with '\' within them.
 std::string to_list(const std::vector<std::string>& items);
 std::vector<std::string> from_list(std::string_view list);
+/// The same for names and values, which alternate in the list.
+std::string list_of_pairs(const std::map<std::string, std::string>& pairs);
+std::map<std::string, std::string> pairs_of_list(std::string_view list);
 
 /// These read and replace the incomplete results in a value of kSinksOption.
 std::vector<std::string> incomplete_results(std::string_view list);

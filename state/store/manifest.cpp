@@ -119,6 +119,15 @@ Manifest read_manifest(capnp::MessageReader& message) {
 
 }  // namespace
 
+bool has_table(const Manifest& manifest, const std::string& table) {
+  return std::ranges::any_of(manifest.operators,
+                             [&](const OperatorParts& op) { return std::ranges::count(op.parts, table, &PartReference::table) > 0; });
+}
+
+void erase_table(Manifest& manifest, const std::string& table) {
+  for (OperatorParts& op : manifest.operators) std::erase_if(op.parts, [&](const PartReference& part) { return part.table == table; });
+}
+
 std::vector<ChunkId> chunks_of(std::span<const Manifest> manifests) {
   std::vector<ChunkId> chunks;
   for (const Manifest& manifest : manifests) {

@@ -71,6 +71,10 @@ struct Manifest {
 /// The chunks that manifests name, ascending, each once.
 std::vector<ChunkId> chunks_of(std::span<const Manifest> manifests);
 
+/// These find and remove the parts of the tables with this name, in all operators.
+bool has_table(const Manifest& manifest, const std::string& table);
+void erase_table(Manifest& manifest, const std::string& table);
+
 /// Whose store a directory is.
 struct StoreIdentity {
   std::uint32_t format = 0;

@@ -12,14 +12,8 @@ namespace {
 
 constexpr std::uint64_t kUploadBatchBytes = 32 << 20;  // a pack for each parallel request; a node of release 0.20 holds it in memory
 
-bool is_stored_script(const PartReference& part) { return part.table == premises::kScriptTable; }
-
-bool has_stored_script(const Manifest& manifest) {
-  return std::ranges::any_of(manifest.operators, [](const OperatorParts& op) { return std::ranges::any_of(op.parts, is_stored_script); });
-}
-
 JobRecord without_stored_script(JobRecord job) {
-  for (OperatorParts& op : job.manifests.front().operators) std::erase_if(op.parts, is_stored_script);
+  erase_table(job.manifests.front(), premises::kScriptTable);
   return job;
 }
 
@@ -76,7 +70,8 @@ RemoteWriter& JobUploader::writer() {
 void JobUploader::write(const JobRecord& job) {
   if (writer().can_recommit(job.newest_checkpoint())) {  // no node may have the parts of a checkpoint that was just restored
     unpinned_ = 0;
-    const bool has_script = has_stored_script(writer().newest_head().value().manifest);  // the key may have been removed since
+    // The key may have been removed since that upload.
+    const bool has_script = has_table(writer().newest_head().value().manifest, premises::kScriptTable);
     writer().recommit(attachments_of(has_script ? job : without_stored_script(job), context_.cipher));
   } else {
     list_holders_.clear();

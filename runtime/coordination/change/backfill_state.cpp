@@ -75,8 +75,7 @@ Manifest after_switch(Manifest manifest, const PendingChange& change) {
   }
   manifest = with_only(std::move(manifest), 0);
   std::erase_if(manifest.operators, [&](const OperatorParts& op) { return std::ranges::count(dropped, op.name) > 0; });
-  for (OperatorParts& op : manifest.operators)  // the old script no longer describes this state
-    std::erase_if(op.parts, [](const PartReference& part) { return part.table == premises::kScriptTable; });
+  erase_table(manifest, premises::kScriptTable);  // the old script no longer describes this state
   std::ranges::move(adopted, std::back_inserter(manifest.operators));
   return manifest;
 }

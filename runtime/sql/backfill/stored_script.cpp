@@ -12,6 +12,9 @@
 namespace weir::sql {
 namespace {
 
+using backfill::list_of_pairs;
+using backfill::pairs_of_list;
+
 class ScriptStoringOperator final : public rows::ForwardingOperator, public OperatorWrapper {
  public:
   ScriptStoringOperator(std::unique_ptr<Operator> inner, std::string script)
@@ -41,19 +44,6 @@ std::optional<std::string> redacted_literal(const std::string& key, const std::s
   const std::string name = "weir-secret-" + std::to_string(hash_bytes(key));
   secrets[name] = value;
   return "'${" + name + "}'";
-}
-
-std::string list_of_pairs(const ScriptParameters& pairs) {
-  std::vector<std::string> items;
-  for (const auto& [name, value] : pairs) items.insert(items.end(), {name, value});
-  return backfill::to_list(items);
-}
-
-ScriptParameters pairs_of_list(const std::string& list) {
-  const std::vector<std::string> items = backfill::from_list(list);
-  ScriptParameters pairs;
-  for (std::size_t at = 0; at + 1 < items.size(); at += 2) pairs[items[at]] = items[at + 1];
-  return pairs;
 }
 
 }  // namespace

@@ -93,12 +93,10 @@ api::Note note_of_text(const std::string& text) {
 StartWorker with_legacy(StartWorker start) {
   if (!start.backfill) return start;
   const BackfillRun& run = *start.backfill;
-  std::vector<std::string> items;
-  for (const auto& [name, value] : run.options) items.insert(items.end(), {name, value});
   put_choices(start.options, run.choices);
   start.options[kChangeOption] = std::to_string(run.change);
   start.options[kScriptOption] = run.bundle;
-  start.options[kOptionsOption] = to_list(items);
+  start.options[kOptionsOption] = backfill::list_of_pairs(run.options);
   start.options[kTasksOption] = std::to_string(run.parallelism);
   start.options[kBackendOption] = run.backend;
   return start;
@@ -111,8 +109,7 @@ StartWorker from_legacy(StartWorker start) {
                   .bundle = take_option(start.options, kScriptOption),
                   .parallelism = parse_whole<std::uint32_t>(take_option(start.options, kTasksOption)).value_or(1),
                   .backend = take_option(start.options, kBackendOption)};
-  const std::vector<std::string> items = from_list(take_option(start.options, kOptionsOption));
-  for (std::size_t at = 0; at + 1 < items.size(); at += 2) run.options[items[at]] = items[at + 1];
+  run.options = backfill::pairs_of_list(take_option(start.options, kOptionsOption));
   if (!start.backfill) start.backfill = std::move(run);
   return start;
 }
