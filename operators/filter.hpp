@@ -64,7 +64,7 @@ Stream<T> Stream<T>::filter(F predicate, StepOptions options) const {
   constexpr bool valid = Predicate<F, T>;
   static_assert(valid, "filter: the predicate must take one record of the stream by const reference and return bool");
   if constexpr (valid) {
-    return step<T>("filter", options, [predicate] { return std::make_unique<Filter<T, F>>(predicate); });
+    return per_record_step<T>("filter", options, [predicate] { return std::make_unique<Filter<T, F>>(predicate); });
   } else {
     return *this;
   }

@@ -59,7 +59,7 @@ Stream<RecordOr<Yield>> Stream<T>::flat_map(F function, StepOptions options) con
   constexpr bool valid = FlatMapFunction<F, T, Out>;
   static_assert(valid, "flat_map<Out>: the function must take (const Record&, auto&& out) and call out(Out)");
   if constexpr (valid) {
-    return step<Out>("flat_map", options, [function] { return std::make_unique<FlatMap<T, Out, F>>(function); });
+    return per_record_step<Out>("flat_map", options, [function] { return std::make_unique<FlatMap<T, Out, F>>(function); });
   } else {
     return Stream<Out>(graph(), node(), port());
   }

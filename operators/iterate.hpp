@@ -70,7 +70,7 @@ auto Stream<T>::iterate(const std::string& name, Body body, StepOptions options)
   constexpr bool valid = LoopBody<Body, T>;
   static_assert(valid, "iterate: the body must take a weir::Stream<Record> and return weir::Loop{again, done}, where again is a stream of the same Record");
   if constexpr (valid) {
-    const auto head = step<T>("iterate", named("iterate", name, options), [] { return std::make_unique<Merge>(); });
+    const auto head = per_record_step<T>("iterate", named("iterate", name, std::move(options)), [] { return std::make_unique<Merge>(); });
     const auto loop = body(head);
     close_loop(head, loop.again, record_type<T>());
     return loop.done;

@@ -73,7 +73,7 @@ auto Stream<T>::map(F function, StepOptions options) const {
   static_assert(valid, "map: the function must take one record of the stream and return a value");
   using Out = RecordOr<ResultOf<valid, F, T>>;
   if constexpr (valid) {
-    return step<Out>("map", options, [function] { return std::make_unique<MapOperator<T, Out, F>>(function); });
+    return per_record_step<Out>("map", options, [function] { return std::make_unique<MapOperator<T, Out, F>>(function); });
   } else {
     return Stream<Out>(graph(), node(), port());
   }

@@ -14,7 +14,7 @@ class Merge final : public ContextOperator {
 
 template <class T>
 Stream<T> Stream<T>::merge(const Stream& other, StepOptions options) const {
-  const auto merged = step<T>("merge", options, [] { return std::make_unique<Merge>(); });
+  const auto merged = per_record_step<T>("merge", options, [] { return std::make_unique<Merge>(); });
   other.feed(merged.node(), 0);
   return merged;
 }

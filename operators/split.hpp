@@ -46,9 +46,8 @@ std::array<Stream<T>, sizeof...(F) + 1> Stream<T>::split(F... predicates) const 
   constexpr bool valid = sizeof...(F) > 0 && (Predicate<F, T> && ...);
   static_assert(valid, "split: give predicates that take one record of the stream by const reference and return bool");
   if constexpr (valid) {
-    const auto first = step<T>("split", {}, [predicates = std::tuple<F...>(predicates...)] {
-      return std::make_unique<Split<T, F...>>(predicates);
-    });
+    const auto first = per_record_step<T>(
+        "split", {}, [predicates = std::tuple<F...>(predicates...)] { return std::make_unique<Split<T, F...>>(predicates); });
     return [&]<std::size_t... I>(std::index_sequence<I...>) {
       return std::array{Stream(graph(), first.node(), static_cast<std::uint32_t>(I))...};
     }(std::make_index_sequence<sizeof...(F) + 1>());

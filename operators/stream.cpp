@@ -27,9 +27,7 @@ NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, 
     for (int number = 2; taken.contains(name); ++number) name = verb + "-" + std::to_string(number);
   }
   graph.nodes.push_back({std::move(name), kind, options.parallelism, options.fuse == Fuse::Yes, std::move(make)});
-  const std::unordered_set<std::string_view> record_by_record{"map",        "flat_map", "filter",         "merge",  "split",  "iterate",
-                                                              "event_time", "async",    "async_blocking", "lookup", "predict"};
-  graph.nodes.back().accumulates = !record_by_record.contains(verb);
+  graph.nodes.back().accumulates = true;  // unless the operation declares otherwise
   return static_cast<NodeId>(graph.nodes.size() - 1);
 }
 

@@ -158,6 +158,13 @@ class Stream : public StreamBase {
   void feed(NodeId node, std::uint32_t input) const { add_edge(*this, record_type<T>(), node, input); }
 
   // For the operators' own files.
+  /// Like step(), for an operator whose results for a record do not depend on this stream's earlier records.
+  template <class Out>
+  Stream<Out> per_record_step(const std::string& verb, const StepOptions& options, OperatorFactory make) const {
+    Stream<Out> results = step<Out>(verb, options, std::move(make));
+    graph().nodes[results.node()].accumulates = false;
+    return results;
+  }
   template <class Out>
   AsyncStream<T, Out> async_step(const std::string& verb, const std::string& name, const AsyncOptions& options,
                                  OperatorFactory make) const;

@@ -123,6 +123,8 @@ class OperatorState {
   /// Declares something that decides what is kept, so that a change can say what another value does. It is not stored.
   void setting(const std::string& name, std::string value, std::string effect);
   void setting(const std::string& name, StateSetting setting);
+  /// Declares that the other state is complete even if it comes from a run without this table.
+  void mark_optional(const std::string& table) { declared_.optional_tables.insert(table); }
   /// All that was declared.
   StateOutline outline() const;
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ struct StateOutline {
   std::map<std::string, std::string> tables;  // the row schema of each table
   std::map<std::string, std::string> labels;  // named strings that must not change
   std::map<std::string, StateSetting> settings;
+  std::set<std::string> optional_tables = {};  // see OperatorState::mark_optional()
 };
 
 /// Fields are named by record type and field, as in "Totals.count".

@@ -198,7 +198,7 @@ auto lookup_step(const std::string& name, const Stream<T>& stream, const Stream<
                  TableKeyOf table_key_of, Join join, const StepOptions& options) {
   using Operator = LookupJoin<T, U, KeyOf, TableKeyOf, Join, Kind>;
   refuse_common_source(name, stream, table);
-  const auto results = stream.template step<typename Operator::Types::Out>(
+  const auto results = stream.template per_record_step<typename Operator::Types::Out>(
       "lookup", named("lookup", name, options),
       [key_of, table_key_of, join] { return std::make_unique<Operator>(key_of, table_key_of, join); });
   stream.graph().nodes[results.node()].holds_records = true;

@@ -115,7 +115,7 @@ Stream<Predicted<T, Out>> predict(const std::string& name, const Stream<T>& stre
       "predict: the prediction must be a WEIR_RECORD of numbers, bool and strings, vectors of these, and maps from classes to numbers");
   if constexpr (detail::ModelInputs<Features> && detail::ModelOutputs<Out>) {
     const ModelPlan plan(options.model, detail::model_columns<Features>(), detail::model_columns<Out>());
-    const auto results = stream.template step<Predicted<T, Out>>(
+    const auto results = stream.template per_record_step<Predicted<T, Out>>(
         "predict", named("predict", name, {.parallelism = options.parallelism}),
         [plan, features_of] { return std::make_unique<detail::Predict<T, Out, FeaturesOf>>(plan, features_of); });
     if (options.versions) detail::feed_model_versions(*options.versions, results.node());

@@ -401,7 +401,8 @@ AsyncStream<T, Out> Stream<T>::async_step(const std::string& verb, const std::st
   if (options.capacity == 0 || options.attempts == 0 || options.threads == 0) {
     throw Failure(verb + " '" + name + "': capacity, attempts and threads must be at least 1");
   }
-  const auto results = step<Out>(verb, named(verb, name, {.parallelism = options.parallelism, .fuse = options.fuse}), std::move(make));
+  const auto results =
+      per_record_step<Out>(verb, named(verb, name, {.parallelism = options.parallelism, .fuse = options.fuse}), std::move(make));
   graph().nodes[results.node()].starts_task = true;
   graph().nodes[results.node()].holds_records = true;
   if (options.order == AsyncOptions::Order::Arrival) detail::keep_key_order<T>(graph());

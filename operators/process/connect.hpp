@@ -36,7 +36,7 @@ class Connected {
     constexpr bool same = !valid || std::is_same_v<Out, ResultOf<valid, G, U>>;
     static_assert(same, "map: both functions must return the same type");
     if constexpr (valid && same) {
-      return step<Out>("map", options, [first, second] { return std::make_unique<PairMap<T, U, Out, F, G>>(first, second); });
+      return per_record_step<Out>("map", options, [first, second] { return std::make_unique<PairMap<T, U, Out, F, G>>(first, second); });
     } else {
       return first_;
     }
@@ -48,7 +48,8 @@ class Connected {
     constexpr bool valid = FlatMapFunction<F, T, Out> && FlatMapFunction<G, U, Out>;
     static_assert(valid, "flat_map<Out>: give two functions that take (const Record&, auto&& out) and call out(Out)");
     if constexpr (valid) {
-      return step<Out>("flat_map", options, [first, second] { return std::make_unique<PairFlatMap<T, U, Out, F, G>>(first, second); });
+      return per_record_step<Out>("flat_map", options,
+                                  [first, second] { return std::make_unique<PairFlatMap<T, U, Out, F, G>>(first, second); });
     } else {
       return Stream<Out>(first_.graph(), first_.node(), first_.port());
     }
@@ -76,6 +77,13 @@ class Connected {
   template <class Out>
   Stream<Out> step(const std::string& verb, const StepOptions& options, OperatorFactory make) const {
     const auto results = first_.template step<Out>(verb, options, std::move(make));
+    second_.feed(results.node(), 1);
+    return results;
+  }
+
+  template <class Out>
+  Stream<Out> per_record_step(const std::string& verb, const StepOptions& options, OperatorFactory make) const {
+    const auto results = first_.template per_record_step<Out>(verb, options, std::move(make));
     second_.feed(results.node(), 1);
     return results;
   }

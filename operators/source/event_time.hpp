@@ -91,7 +91,7 @@ Stream<T> Stream<T>::event_time(F time_of, EventTimeOptions options) const {
     // As parallel as what it reads, so that it shares the source's task and sees its splits.
     const StepOptions beside{.name = {}, .parallelism = graph().nodes[node()].parallelism};
     const auto timed =
-        step<T>("event_time", beside, [time_of, options] { return make_as<Operator, AssignEventTime<T, F>>(time_of, options); });
+        per_record_step<T>("event_time", beside, [time_of, options] { return make_as<Operator, AssignEventTime<T, F>>(time_of, options); });
     graph().nodes[timed.node()].times = GraphNode::Times::Given;
     return timed;
   } else {

@@ -198,7 +198,9 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
 
   void track_withheld(GroupTable::Options& table) {
     // A job in streaming mode would never emit withheld groups. It does not declare this marker, so it refuses a checkpoint that has any.
-    withheld_marker_ = &context().state().list<std::string>("results withheld in batch mode", ChunkKind::Union);
+    const std::string marker = "results withheld in batch mode";
+    withheld_marker_ = &context().state().list<std::string>(marker, ChunkKind::Union);
+    context().state().mark_optional(marker);
     table.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { withheld_.cancel(slot); };
     table.restored = [this](Slot slot, const RowKey&, const GroupHead& head) {
       if (head.times[kWithheld] != 0) withheld_.set(slot, 0);

@@ -16,7 +16,7 @@ namespace weir {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KeptTable, why, files)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateSetting, value, effect, consent, describes_plan)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings, optional_tables)
 namespace api {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Note, code, subject, text, consent)
 }

@@ -9,12 +9,10 @@
 namespace weir::sql {
 namespace {
 
-/// The stored name of the table in which an aggregation notes that it has not emitted its groups. It is rightly empty after a streaming run.
-constexpr const char* kWithheldResultsTable = "results withheld in batch mode";
-
 bool restores_unchanged(const StateOutline& before, const StateOutline& now) {
   std::map<std::string, std::string> tables = now.tables;
-  if (!before.tables.contains(kWithheldResultsTable)) tables.erase(kWithheldResultsTable);
+  std::erase_if(tables,
+                [&](const auto& table) { return now.optional_tables.contains(table.first) && !before.tables.contains(table.first); });
   return before.tables == tables && before.labels == now.labels && std::ranges::all_of(now.settings, [&](const auto& setting) {
            const auto& [name, value] = setting;
            const bool is_compared = name != premises::kAggregates && name != premises::kTakenBackBy && name != plan_record::kSetting;
