@@ -53,11 +53,21 @@ void throw_script_errors(const api::ScriptInfo& info) {
   if (!info.errors.empty()) throw Failure(info.errors.front().message, info.errors.front().details.value_or(ErrorDetails()));
 }
 
+std::uint32_t probation_ms_of(const std::string& value) {
+  std::string compact = value;
+  std::erase(compact, ' ');
+  const Result<Duration> time = parse_duration(compact);
+  if (!time || *time < Duration(0) || *time > kLongestStatementWait)
+    throw Failure("'weir.probation' must be a duration of at most 24 hours, such as '30 s', not '" + value + "'");
+  return static_cast<std::uint32_t>(time->count());
+}
+
 api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const sql::DefinitionPlan& plan) {
   api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
   for (const auto& [key, value] : plan.settings) {
     if (key == "parallelism.default") request.parallelism = packed.parallelism;
     if (key == "execution.checkpointing.interval") request.checkpoint_interval_ms = packed.checkpoint_interval_ms;
+    if (key == sql::kProbationSetting) request.probation_ms = probation_ms_of(value);
     if (key.starts_with(sql::kBackfillPrefix)) request.options[key] = value;
   }
   if (const auto names = sql::confirmed_states(plan.settings, sql::kAcceptPrefix); !names.empty()) request.accept = names;
@@ -205,6 +215,7 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
   if (change.status == "undone") throw undone_upgrade(change);
   if (change.ended_ms) {
     std::ranges::move(upgrade_notices(change), std::back_inserter(notices_));
+    watch_probation(view.job, change, Duration(request.probation_ms.value_or(0)));
     return await_upgraded_job(view.job, change);
   }
   const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
@@ -215,6 +226,19 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
   const CatalogFailure failure = current_catalog_failure();
   const Error error = in_sql_terms({failure.what(), failure.details()});
   throw CatalogFailure(error.message, failure.status(), error.details);
+}
+
+void CatalogJobs::watch_probation(std::uint64_t job, const api::ChangeInfo& change, Duration requested) {
+  const auto has_successor = [&](const api::ChangeList& list) {
+    return std::ranges::any_of(list.changes, [&](const api::ChangeInfo& other) { return other.id > change.id; });
+  };
+  for (const api::Note& note : change.details.value_or(StateNotes())) {
+    if (!note.is(note_code::kOnProbation)) continue;
+    const bool has_passed = requested > Duration(0) &&
+                            !has_successor(await<api::ChangeList>(path_of_job(job) + "/changes", requested, has_successor)) &&
+                            !is_abandoned();
+    if (!has_passed) notices_.push_back("the new definition is " + note.text);
+  }
 }
 
 void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& change) {

@@ -40,6 +40,8 @@ class CatalogJobs {
  private:
   /// Waits for the first checkpoint after a finished upgrade. Throws Failure if the job fails or is rolled back before that.
   void await_upgraded_job(std::uint64_t id, const api::ChangeInfo& change);
+  /// Waits for the end of a requested probation, or for a later change such as a rollback. Adds a notice if the probation continues.
+  void watch_probation(std::uint64_t job, const api::ChangeInfo& change, Duration requested);
   struct JobSlots {
     api::JobInfo job;
     std::vector<std::string> generated = {};

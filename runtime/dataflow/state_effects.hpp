@@ -31,6 +31,7 @@ inline constexpr ErrorCode kIncomplete{"result_incomplete"};  // since an earlie
 /// These concern the whole change.
 inline constexpr ErrorCode kNoBackfill{"no_backfill"};
 inline constexpr ErrorCode kCaveat{"caveat"};
+inline constexpr ErrorCode kOnProbation{"on_probation"};
 inline constexpr ErrorCode kRolledBack{"rolled_back"};  // the subject is the number of the change that has failed on probation
 
 }  // namespace note_code

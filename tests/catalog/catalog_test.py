@@ -116,7 +116,7 @@ class Definitions(CatalogTest):
         self.sql("CREATE TABLE g (x INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5', 'fields.x.min' = '1')")
         self.sql("CREATE MATERIALIZED VIEW v AS SELECT SUM(1 / x) AS n FROM g; ALTER TABLE g SET ('fields.x.max' = '9')")
         notices = " ".join(self.attempt("ALTER MATERIALIZED VIEW v REFRESH")["notices"])
-        self.assertRegex(notices, "there is no backfill.*the setting 'weir.backfill'.*only to rows from now on")
+        self.assertRegex(notices, "there is no backfill.*the setting 'weir.backfill'.*only to rows from now on.*on probation")
         self.refused("ALTER MATERIALIZED VIEW v SET ('weir.backfill' = 'on')", "cannot be read again")
         self.sql("ALTER TABLE g SET ('fields.x.min' = '0', 'fields.x.max' = '0')")
         self.refused("ALTER MATERIALIZED VIEW v REFRESH", "the view keeps its definition")

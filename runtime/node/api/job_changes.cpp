@@ -380,7 +380,8 @@ Result<void> add_effects(PlanStep& step, const api::StateEffects& effects) {
   if (!step.probation) return {};
   if (effects.one_way.empty()) {
     step.added = effects.added;
-    add_note_to_step(step, {.text = "on probation for " + to_text(*step.probation) +
+    add_note_to_step(step, {.code = note_code::kOnProbation,
+                            .text = "on probation for " + to_text(*step.probation) +
                                     ": if the job fails within that time, it rolls back to the old code"});
   } else {
     step.probation.reset();

@@ -5,7 +5,8 @@
 namespace weir::sql {
 
 bool is_upgrade_setting(std::string_view key) {
-  return key.starts_with(kBackfillPrefix) || key.starts_with(kAcceptPrefix) || key.starts_with(kDropStatePrefix);
+  return key == kProbationSetting || key.starts_with(kBackfillPrefix) || key.starts_with(kAcceptPrefix) ||
+         key.starts_with(kDropStatePrefix);
 }
 
 std::vector<std::string> confirmed_states(const std::map<std::string, std::string>& settings, std::string_view prefix) {

@@ -9,6 +9,7 @@
 namespace weir::sql {
 
 inline constexpr std::string_view kBackfillPrefix = "weir.backfill";
+inline constexpr const char* kProbationSetting = "weir.probation";
 /// These two are followed by the name of a state. A list of names would be ambiguous, since a name may contain any character.
 inline constexpr std::string_view kAcceptPrefix = "weir.accept.";
 inline constexpr std::string_view kDropStatePrefix = "weir.drop-state.";
