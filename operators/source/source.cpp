@@ -157,6 +157,11 @@ SourceConsistency ReadSplits::consistency() const {
   return transactions != nullptr ? transactions->consistency() : SourceConsistency::BetweenTransactions;
 }
 
+std::uint64_t ReadSplits::log_offset() const {
+  const auto* transactions = dynamic_cast<const SourceTransactions*>(source_.get());
+  return transactions != nullptr ? transactions->log_offset() : 0;
+}
+
 void ReadSplits::show_figures() {
   LagSum begun;
   for (const auto& [place, split] : splits_) {

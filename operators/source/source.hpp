@@ -30,6 +30,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   void on_paused() override;
   void show_figures() override;
   SourceConsistency consistency() const override;
+  std::uint64_t log_offset() const override;
 
   /// Lets a backfill observe and limit the reads. Call it before open(). `control` must outlive this operator.
   void set_control(SplitControl& control) { control_ = &control; }

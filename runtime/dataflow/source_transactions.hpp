@@ -18,6 +18,8 @@ class SourceTransactions {
  public:
   virtual ~SourceTransactions() = default;
   virtual SourceConsistency consistency() const = 0;
+  /// How far this task has read its database's change log, or 0 if it reads none. Offsets of two readers of one log are comparable.
+  virtual std::uint64_t log_offset() const { return 0; }
 };
 
 }  // namespace weir

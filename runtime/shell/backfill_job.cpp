@@ -131,7 +131,8 @@ JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& j
     if (planned.runs() && !now.other_accepted().empty()) planned.obstacle = "the upgrade accepts state as it is";
     if (chosen.change != 0) {
       if (!planned.runs()) throw PermanentFailure("the job has changed since the backfill was planned; request the upgrade again");
-      graph = sql::graph_during_backfill(std::move(graph), old, now, planned, chosen);
+      const auto plan_again = [&] { return plan(bundle, options).jobs().at(bundle.number)->planned.graph; };
+      graph = sql::graph_during_backfill(std::move(graph), plan_again, old, now, planned, chosen);
       return;
     }
     std::vector<std::string> code_notes;

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Backfills from real Kafka, PostgreSQL and MariaDB servers, and into their keyed sinks."""
 
+import itertools
 import unittest
 from collections import Counter
 
@@ -120,12 +121,50 @@ class Captured(backfills.BackfillTest):
         self.expect_to_follow(self.OLD)
         expect_no_trace()
 
+    def check_edited_filter(self):
+        def query(condition):
+            return f"SELECT id, x FROM t WHERE {condition}"
+
+        def script(condition):
+            return f"INSERT INTO totals {query(condition)};"
+
+        def expect(condition):
+            self.expect(lambda: self.selected("SELECT * FROM totals"), self.selected(query(condition)) + Counter([(-1, 0)]))
+
+        def change_keys():
+            key = next(keys)
+            self.database.run(f"UPDATE t SET k = (k + 1) % 7 WHERE id % 20 = 0; UPDATE t SET id = id + 10000 WHERE id = {key}")
+
+        keys, old, new = itertools.count(), "k < 4", "x > 1000"
+        self.database.run("DELETE FROM t WHERE id >= 2000; INSERT INTO totals VALUES (-1, 0)")  # the row of another writer
+        self.submit(script(old), "--parallelism", "2")
+        expect(old)
+        self.assertIn("pass --backfill on", self.upgrade(script(new), status=2))
+        with self.repeating(change_keys, 0.2):
+            self.upgrade(script(new), "--backfill=on", "--backfill-rate=1000", "--detach")
+            self.wait_for_progress()
+            self.kill_workers(self.nodes[0])
+            self.expect_done()
+        expect(new)
+        self.upgrade(script(old), "--backfill=off")
+        for condition in new, old:  # on an idle server, this deletes the keys that the missed backfill has left
+            self.upgrade(script(condition), "--backfill=on")
+            expect(condition)
+        self.weir("pause", "job")
+        self.database.run("UPDATE t SET x = -x WHERE id % 20 = 1")
+        self.assertIn("pass --backfill retained", self.upgrade(script(new), "--backfill=on", status=1))
+        self.upgrade(script(new), "--backfill=retained")
+        expect(new)
+
 
 class MariaDb(Captured):
     server = MySql
 
     def test_a_captured_table_gets_a_new_snapshot(self):
         self.check_new_snapshots()
+
+    def test_an_edited_filter_deletes_only_the_keys_of_the_old_query(self):
+        self.check_edited_filter()
 
 
 class Postgres(Captured):
@@ -177,6 +216,9 @@ class Postgres(Captured):
         self.tables = self.tables.replace("'totals'", "'moved'")
         self.upgrade(f"INSERT INTO totals {new};", "--backfill=on")
         expect("moved", new)
+
+    def test_an_edited_filter_deletes_only_the_keys_of_the_old_query(self):
+        self.check_edited_filter()
 
     def test_a_rebuild_follows_a_truncated_table(self):
         self.submit(self.SCRIPT.format(self.OLD))

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/mapped.hpp>
+#include <weir/base/parse_whole.hpp>
 #include <weir/mysql/capture_session.hpp>
 
 namespace weir::mysql::cdc {
@@ -90,6 +91,14 @@ SourceConsistency CaptureSplit::consistency() const {
   const auto awaits_copy = [&](const Scan& scan) { return !scan.skips_snapshot && !has_started(*state_, scan); };
   if (state_->is_copying() || std::ranges::any_of(options_.scans, awaits_copy)) return SourceConsistency::Copying;
   return state_->position.partial.empty() ? SourceConsistency::BetweenTransactions : SourceConsistency::InsideTransaction;
+}
+
+/// The number of the file, as in binlog.000042, followed by the offset within it.
+std::uint64_t CaptureSplit::log_offset() const {
+  constexpr unsigned kOffsetBits = 38;  // one transaction can extend a file far beyond its limit of 1 GiB
+  if (state_ == nullptr) return 0;
+  const std::string& file = state_->position.file;
+  return (parse_whole<std::uint64_t>(file.substr(file.rfind('.') + 1)).value_or(0) << kOffsetBits) + state_->position.offset;
 }
 
 std::unique_ptr<AnySplitReader> CaptureSplit::open_capture(const SplitPosition& from, OperatorContext& context) {

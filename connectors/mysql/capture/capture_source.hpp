@@ -20,6 +20,7 @@ class CaptureSplit : public LogSplits, public SourceTransactions {
   std::uint64_t number_of(const std::string& /*split*/) const override { return 0; }
   SplitPosition start_of(const std::string& /*split*/) const override { return {}; }
   SourceConsistency consistency() const override;
+  std::uint64_t log_offset() const override;
 
  protected:
   std::unique_ptr<AnySplitReader> open_capture(const SplitPosition& from, OperatorContext& context);

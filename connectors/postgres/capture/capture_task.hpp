@@ -22,6 +22,7 @@ class CaptureTask {
   SplitPosition position() const { return {0, count_}; }
   SplitLag split_lag() const;
   SourceConsistency consistency() const;
+  Lsn log_offset() const { return needed_from(*progress_); }
   void on_snapshot(CheckpointId checkpoint);
   void on_complete(CheckpointId checkpoint);
 

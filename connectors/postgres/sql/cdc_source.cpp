@@ -208,6 +208,7 @@ class CdcSource final : public AnySource, public LogSplits, public CheckpointLis
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& /*positions*/) override { rows_.on_snapshot(checkpoint); }
   void on_complete(CheckpointId checkpoint) override { rows_.on_complete(checkpoint); }
   SourceConsistency consistency() const override { return rows_.consistency(); }
+  std::uint64_t log_offset() const override { return rows_.log_offset(); }
 
  private:
   const std::vector<CdcScan> scans_;  // they own the row types, which the reader's thread uses

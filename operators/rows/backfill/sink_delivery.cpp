@@ -113,7 +113,7 @@ class SinkDifference final : public SinkDelivery {
 
   /// Equal rows of a keyed sink do not cancel out yet, because an upsert does not say which row it replaces.
   void collect(const RowBatch& rows, std::uint32_t input) override {
-    const std::int64_t side = input == 0 ? 1 : -1;
+    const std::int64_t side = input == 0 ? 1 : -static_cast<std::int64_t>(input);
     keys_.assign(rows, {spec().key, spec().key});
     packed_.assign(rows.columns, rows.size());
     for (std::size_t row = 0; row < rows.size(); ++row) {
@@ -146,6 +146,10 @@ class SinkDifference final : public SinkDelivery {
   void deliver(Slot slot) {
     std::vector<Item> items = items_of(slot);
     std::ranges::sort(items, {}, &Item::copies);
+    if (spec().keyed && items.front().copies == -2) {  // the old row from input 2 replaces that of the snapshot
+      std::erase_if(items, [](const Item& item) { return item.copies == -1; });
+      items.front().copies = -1;
+    }
     if (spec().keyed && items.size() == 2) {
       if (!spec().rewrites && items.front().row == items.back().row) items.clear();
       else if (spec().nets && (spec().rewrites || !spec().retracts)) items.front().row = items.back().row;

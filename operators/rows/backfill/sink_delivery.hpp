@@ -24,7 +24,8 @@ struct DeliverySpec {
   bool nets = false;      // the sink computes net changes, and would take an update without a retraction for an insertion
 };
 
-/// Input 0 has the rows of the new query and, while it collects, input 1 those of the old one.
+/// Input 0 has the rows of the new query and, while it collects, input 1 those of the old one. If these are from a fixed snapshot,
+/// input 2 has the rows that the keyed sink receives meanwhile.
 OperatorFactory sink_difference(DeliverySpec spec);
 /// Keeps append-only rows in their order.
 OperatorFactory sink_history(DeliverySpec spec);

@@ -9,6 +9,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/checkpoint_mark.hpp>
 #include <weir/rows/first_reading.hpp>
+#include <weir/rows/fixed_snapshot.hpp>
 #include <weir/rows/forwarding_operator.hpp>
 #include <weir/rows/sink_delivery.hpp>
 #include <weir/sql/repeatability.hpp>
@@ -52,9 +53,9 @@ NodeId add_node_like(JobGraph& graph, NodeId model, std::string name, OperatorFa
   return static_cast<NodeId>(graph.nodes.size() - 1);
 }
 
-std::shared_ptr<LogRetention> retention_of(const ScriptVersion& version, NodeId source) {
-  const auto* factory = version.graph().nodes[source].make.target<FactoryWithCleanup>();
-  WEIR_CHECK(factory != nullptr && factory->retention, "a source cannot share its slot:", version.name(source));
+std::shared_ptr<LogRetention> retention_of(const GraphNode& source) {
+  const auto* factory = source.make.target<FactoryWithCleanup>();
+  WEIR_CHECK(factory != nullptr && factory->retention, "a source cannot share its slot:", source.name);
   return factory->retention;
 }
 
@@ -72,9 +73,14 @@ rows::DeliverySpec difference_spec(const Sink& sink) {
 /// The factories of the added operators own the row types that the added edges borrow.
 class HiddenGraph {
  public:
-  HiddenGraph(JobGraph running, const ScriptVersion& old, const ScriptVersion& now, const BackfillPlan& plan,
-              const BackfillOptions& options)
-      : graph_(std::move(running)), old_{old, plan.of_old}, now_{now, plan.of_new}, plan_(plan), options_(options) {}
+  HiddenGraph(JobGraph running, const std::function<JobGraph()>& plan_old_again, const ScriptVersion& old, const ScriptVersion& now,
+              const BackfillPlan& plan, const BackfillOptions& options)
+      : graph_(std::move(running)),
+        plan_old_again_(plan_old_again),
+        old_{old, plan.of_old},
+        now_{now, plan.of_new},
+        plan_(plan),
+        options_(options) {}
 
   JobGraph build() && {
     graph_.whole_transactions = keeps_transactions_whole(graph_) ? WholeTransactions::On : WholeTransactions::Off;
@@ -166,8 +172,7 @@ class HiddenGraph {
     const NodeId original = side.version.source(leaf);
     GraphNode& source = graph_.nodes[side.copies.at(original)];
     if (history.kind != TableHistory::Kind::Replay) {
-      if (history.slot_owner) retention_of(side.version, original)->borrow_from(retention_of(old_.version, *history.slot_owner));
-      source.make = rows::first_reading(side.version.graph().nodes[original].make, history.spec);
+      if (connected_.insert(side.copies.at(original)).second) connect_new_reader(source, history);
       return;
     }
     const auto [replays, is_first] = replays_.try_emplace(history.live);
@@ -183,6 +188,19 @@ class HiddenGraph {
     }
   }
 
+  void connect_new_reader(GraphNode& source, const TableHistory& history) {
+    const bool is_fixed = history.kind == TableHistory::Kind::Fixed;
+    if (is_fixed) source.make = plan_old_again_().nodes.at(history.live).make;
+    if (history.slot_owner) retention_of(source)->borrow_from(retention_of(old_.version.graph().nodes[*history.slot_owner]));
+    if (!is_fixed) {
+      source.make = rows::first_reading(source.make, history.spec);
+      return;
+    }
+    rows::SnapshotSources both = rows::with_fixed_snapshot({graph_.nodes[history.live].make, source.make}, history.spec);
+    graph_.nodes[history.live].make = std::move(both.live);
+    source.make = std::move(both.snapshot);
+  }
+
   void add_collector(const BackfillOutput& output) {
     const GraphEdge& written = edge_into(now_.version.graph(), now_.version.output(*output.sink));
     const bool is_history = output.action == BackfillOutput::Action::History;
@@ -196,26 +214,28 @@ class HiddenGraph {
     const Routing routing = holding(is_history ? forward_routing() : rows::key_routing(spec.key), row_type_of(written));
     graph_.edges.push_back({.from = from, .to = collector, .routing = routing, .type = written.type});
     if (output.old == nullptr) return;
-    const NodeId old_rows = add_old_rows(output, spec);
-    graph_.edges.push_back({.from = old_rows, .to = collector, .input = 1, .routing = routing, .type = spec.type.get()});
+    const Side& side = output.lacks_old_rows ? now_ : old_;
+    const Sink& old = output.lacks_old_rows ? *output.sink : *output.old;
+    const GraphEdge& received = edge_into(side.version.graph(), side.version.output(old));
+    const auto add_old_rows = [&](NodeId sender, std::string_view role, std::uint32_t input) {
+      const NodeId calc = add_node_like(graph_, sender, backfill::hidden_name(options_.change, role, side.version.name(old)),
+                                        rows::calc_operator(conversion_of(old.table().fields, output, spec)));
+      graph_.edges.push_back({.from = sender, .to = calc, .routing = forward_routing(), .type = received.type});
+      graph_.edges.push_back({.from = calc, .to = collector, .input = input, .routing = routing, .type = spec.type.get()});
+    };
+    add_old_rows(side.copies.at(received.from), "old", 1);
+    if (side.recomputation.fixed_table_below(old) != nullptr) add_old_rows(received.from, "written", 2);
   }
 
   /// Converts the old rows to the new columns. Only their keys matter if the columns differ.
-  NodeId add_old_rows(const BackfillOutput& output, const rows::DeliverySpec& spec) {
-    const Side& side = output.lacks_old_rows ? now_ : old_;
-    const Sink& sink = output.lacks_old_rows ? *output.sink : *output.old;
-    const GraphEdge& written = edge_into(side.version.graph(), side.version.output(sink));
-    const rows::Fields& before = sink.table().fields;
+  static rows::CalcSpec conversion_of(const rows::Fields& before, const BackfillOutput& output, const rows::DeliverySpec& spec) {
     rows::CalcSpec calc{rows::boolean_of(true), rows::all_columns(spec.type->fields()), spec.type};
     for (Expression& result : output.rewrites ? std::span(calc.results) : std::span<Expression>()) {
       const auto same = std::ranges::find(before, result.name(), &rows::Field::name);
       const bool exists = same != before.end() && same->type.or_null() == result.type().or_null();
       result = exists ? Expression::column(static_cast<std::uint32_t>(same - before.begin()), same->type) : rows::null_of(result.type());
     }
-    const NodeId from = side.copies.at(written.from);
-    const NodeId node = add_node_like(graph_, from, temporary_name(old_, side.version.name(written.to)), rows::calc_operator(calc));
-    graph_.edges.push_back({.from = from, .to = node, .routing = forward_routing(), .type = written.type});
-    return node;
+    return calc;
   }
 
   /// The copies of windows must have fired exactly as far as the windows that write to the sink.
@@ -246,12 +266,14 @@ class HiddenGraph {
   };
 
   JobGraph graph_;
+  const std::function<JobGraph()>& plan_old_again_;
   Side old_;
   Side now_;
   const BackfillPlan& plan_;
   const BackfillOptions& options_;
   std::set<std::pair<NodeId, std::uint32_t>> feeds_;  // holders and ports
   std::set<NodeId> unpartitioned_;
+  std::set<NodeId> connected_;                     // the new readers, each of which may serve several tables
   std::map<NodeId, rows::SourceReplays> replays_;  // by live source
   std::map<NodeId, Fingerprint> probes_;
 };
@@ -281,9 +303,9 @@ void insert_delivery(JobGraph& graph, const Sink& sink, NodeId node, std::string
 
 }  // namespace
 
-JobGraph graph_during_backfill(JobGraph running, const ScriptVersion& old, const ScriptVersion& now, const BackfillPlan& plan,
-                               const BackfillOptions& options) {
-  return HiddenGraph(std::move(running), old, now, plan, options).build();
+JobGraph graph_during_backfill(JobGraph running, const std::function<JobGraph()>& plan_old_again, const ScriptVersion& old,
+                               const ScriptVersion& now, const BackfillPlan& plan, const BackfillOptions& options) {
+  return HiddenGraph(std::move(running), plan_old_again, old, now, plan, options).build();
 }
 
 std::string delivery_item(const BackfillOutput& output, const ScriptVersion& now) {

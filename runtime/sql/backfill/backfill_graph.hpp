@@ -6,8 +6,9 @@
 namespace weir::sql {
 
 /// Adds the hidden operators to `running`, the graph of the old script.
-JobGraph graph_during_backfill(JobGraph running, const ScriptVersion& old, const ScriptVersion& now, const BackfillPlan& plan,
-                               const BackfillOptions& options);
+/// `plan_old_again` returns a second graph of the old script, whose sources share nothing with the running ones.
+JobGraph graph_during_backfill(JobGraph running, const std::function<JobGraph()>& plan_old_again, const ScriptVersion& old,
+                               const ScriptVersion& now, const BackfillPlan& plan, const BackfillOptions& options);
 
 /// Returns the item of backfill::kSinksOption for a sink that receives a difference or its history.
 std::string delivery_item(const BackfillOutput& output, const ScriptVersion& now);

@@ -120,7 +120,19 @@ class BackfillPlanner {
         below.readers.push_back(&relation);
       }
     }
+    for (const Relation* relation : made.computed) {
+      if (const Relation* table = made.fixed_table_below(*relation)) check_fixed_snapshot(*relation, *table);
+    }
     return made;
+  }
+
+  /// The result of a fixed snapshot must be one that the running query passes through. That is not certain if it depends on the order of
+  /// rows, or on how far another input has been read.
+  void check_fixed_snapshot(const Relation& reader, const Relation& table) const {
+    const auto* sink = dynamic_cast<const Sink*>(&reader);
+    const bool combines_inputs = reader.inputs().size() > 1 && !is_union_all(reader);
+    if (combines_inputs || old_.uses_watermark(reader) || needs_arrival_order(reader) || (sink != nullptr && !is_keyed_sink(*sink)))
+      throw unknown_old_rows(table);
   }
 
   TableHistory history_for(const Relation& leaf, const ScriptVersion& version, const RowDemand& demand) const {
@@ -148,6 +160,10 @@ class BackfillPlanner {
       if (!output.lacks_old_rows) old_sinks.insert(output.old);
     }
     plan_.of_old = recompute(old_, old_sinks);
+    for (const BackfillOutput& output : plan_.outputs) {
+      if (const Relation* table = old_sinks.contains(output.old) ? plan_.of_old.fixed_table_below(*output.old) : nullptr)
+        require_request(title_of(*output.sink) + " would receive every row again, after two snapshots of " + title_of(*table));
+    }
     for (BackfillOutput& output : plan_.outputs) {
       if (output.action == Action::Difference && output.old != nullptr) output.rewrites = !knows_old_rows(*output.sink, *output.old);
     }
@@ -171,7 +187,8 @@ class BackfillPlanner {
       throw BackfillObstacle("the options or the primary key of " + title_of(sink) + " change too; write to a new table instead");
     const bool is_unknown = distrusted_.contains(&sink) || (!options_.rebuild.empty() && plans_.incomplete().contains(&sink));
     const bool is_inexact =
-        is_unknown || std::ranges::any_of(plan_.of_old.below(old), [&](const Relation* below) {
+        is_unknown || plan_.of_old.fixed_table_below(old) != nullptr ||
+        std::ranges::any_of(plan_.of_old.below(old), [&](const Relation* below) {
           return plan_.of_old.computed.contains(below) && ((options_.retained && below->inputs().empty()) || !deviation_of(*below).empty());
         });
     if (!is_inexact && column_layout(sink, first_columns(sink.input().width())) == column_layout(old, first_columns(old.input().width())))
@@ -229,6 +246,13 @@ std::vector<const Relation*> Recomputation::below(const Relation& relation) cons
     for (const RelationPtr& input : derived.contains(next->get()) ? Relations() : (*next)->inputs()) reached.insert(input.get());
   }
   return found;
+}
+
+const Relation* Recomputation::fixed_table_below(const Relation& relation) const {
+  for (const Relation* table : below(relation)) {
+    if (tables.contains(table) && tables.at(table).kind == TableHistory::Kind::Fixed) return table;
+  }
+  return nullptr;
 }
 
 /// A requested backfill also repairs incomplete results, unless that would prevent the backfill of the edit itself.

@@ -14,6 +14,8 @@ struct Recomputation {
 
   /// Returns the computed and derived relations on which a relation depends, inputs first.
   std::vector<const Relation*> below(const Relation& relation) const;
+  /// Returns a table below the relation that is read from a fixed snapshot, or null.
+  const Relation* fixed_table_below(const Relation& relation) const;
 };
 
 struct BackfillOutput : PlanOutput {

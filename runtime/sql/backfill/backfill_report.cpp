@@ -75,6 +75,9 @@ class BackfillReporter {
     if (output.rewrites && (output.lacks_old_rows || plans_.incomplete().contains(output.sink)))
       add_caveat(title_of(*output.sink) +
                  " keeps any keys that its query no longer produces; to remove them, empty its table before a rebuild");
+    else if (const Relation* table = output.rewrites ? plan_.of_old.fixed_table_below(*output.old) : nullptr)
+      add_caveat(title_of(*output.sink) + " keeps the keys of any rows that " + title_of(*table) +
+                 " has lost by a TRUNCATE, or that a paused or failed job has yet to delete");
   }
 
   void add_caveats(const BackfillOutput& output) {

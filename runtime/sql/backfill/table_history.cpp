@@ -70,6 +70,11 @@ void plan_topic_start(const Scan& scan, TableHistory& history) {
 
 }  // namespace
 
+BackfillObstacle unknown_old_rows(const Relation& leaf) {
+  return BackfillObstacle("the rows that the old query has written are in no state, and " + title_of(leaf) +
+                          " cannot be replayed; add a materialized view with the old query first, or write to a new table");
+}
+
 std::string slot_of(const Relation& relation) {
   const auto* scan = dynamic_cast<const Scan*>(&relation);
   return scan != nullptr && scan->table().reading.transactional ? scan->table().reading.consumes : "";
@@ -94,14 +99,16 @@ TableHistory history_of(const Relation& leaf, const ScriptVersion& version, cons
   if (read.data != wanted.data && !options.requested)
     throw BackfillObstacle(title + " reads other data now; to replace the results of its earlier rows, pass --backfill on");
   if (connector.ends_with("-cdc") || connector == "view") {
-    if (&version == &old)
-      throw BackfillObstacle("the rows that the old query has written are in no state, and " + title +
-                             " cannot be replayed; add a materialized view with the old query first, or write to a new table");
+    if (&version == &old && connector == "view") throw unknown_old_rows(leaf);
     check_snapshot(*scan);
     history.slot_owner = reader_of_slot(slot_of(leaf), old);
     history.kind = live != nullptr ? TableHistory::Kind::Snapshot : TableHistory::Kind::New;
     history.spec.is_snapshot = true;
     history.text = "a new snapshot of " + title;
+    if (&version != &old) return history;
+    history.kind = TableHistory::Kind::Fixed;
+    history.live = old.source(leaf);
+    history.spec.needs_all_input = !options.retained && options.rebuild.empty();  // a rebuild also repairs a failed job
     return history;
   }
   const bool is_topic = connector.ends_with("kafka");

@@ -28,14 +28,18 @@ struct TableHistory {
     Replay,    // a second reader follows the job's source, which continues after the switch
     Snapshot,  // a new reader reads all that the table has now, and replaces the job's source
     New,       // the job does not read the table yet
+    Fixed,     // for the old script: a snapshot that only finds the keys of a sink (rows/fixed_snapshot.hpp)
   };
   Kind kind = Kind::New;
   rows::ReplaySpec spec;
   std::string text;                       // for the user: "the files of table 'sales'"
   OperatorFactory source = {};            // set if the rows that the job has read must still exist
-  NodeId live = 0;                        // in that case, the source in the old graph
+  NodeId live = 0;                        // in that case and for Fixed, the source in the old graph
   std::optional<NodeId> slot_owner = {};  // for a snapshot: the source in the old graph whose replication slot it borrows
 };
+
+/// The obstacle for a sink whose earlier rows came from this table, and cannot be found.
+BackfillObstacle unknown_old_rows(const Relation& leaf);
 
 /// Describes the replication slot that a relation reads. Empty if it reads none.
 std::string slot_of(const Relation& relation);
