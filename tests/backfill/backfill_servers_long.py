@@ -220,6 +220,16 @@ class Postgres(Captured):
     def test_an_edited_filter_deletes_only_the_keys_of_the_old_query(self):
         self.check_edited_filter()
 
+    def test_other_partition_bounds_are_reported(self):
+        def run(lowest, *words):
+            bounds = f"'scan.partition.lower-bound' = '{lowest}', 'scan.partition.upper-bound' = '9'"
+            script = f"""CREATE TABLE part (id INT) WITH ({self.database.options("t")}, {bounds},
+                'scan.partition.column' = 'id', 'scan.partition.num' = '1'); SELECT COUNT(*) FROM part;"""
+            return self.weir("sql", self.write_script(script), *words)
+
+        run(0, "--state-dir=state", "--savepoint=saved")
+        self.assertIn("only to rows from now on", run(5, "--from-savepoint=saved", "--explain"))
+
     def test_a_rebuild_follows_a_truncated_table(self):
         self.submit(self.SCRIPT.format(self.OLD))
         self.expect_to_follow(self.OLD)

@@ -21,11 +21,17 @@ constexpr auto kOperationalKeyParts = std::to_array<std::string_view>(
      // Writing:
      "sink.", "write-", "write.", "encode.", "compaction", "compression"});
 
+/// The options that decide which rows are read, although their keys have such a part.
+constexpr auto kRowSelectingKeys = std::to_array<std::string_view>(
+    {"scan.partition.column", "scan.partition.lower-bound", "scan.partition.upper-bound", "properties.isolation.level", "virtual-host",
+     "streaming-skip-overwrite-snapshots", "max-context-size"});
+
 bool affects_source_rows(const rows::TableOptions& options, const std::string& key, const std::string& value) {
   if (rows::secret_key_of(key) != key || rows::is_secret_option(key, "") || key == "port" || key == "code") return false;
   if (const rows::OptionRule* rule = options.rule(key)) {
     if (rule->type >= rows::OptionType::Secret || rule->default_value == value) return false;
   }
+  if (std::ranges::count(kRowSelectingKeys, key) > 0) return true;
   if (key.starts_with("fields.")) return !key.ends_with(".end") && key != "fields.ignore-parse-errors";  // the key has a column's name
   return std::ranges::none_of(kOperationalKeyParts, [&](std::string_view part) { return key.find(part) != std::string::npos; });
 }

@@ -313,7 +313,9 @@ RelationFingerprint Scan::fingerprint(const Fingerprinter& plan) const {
   }
   if (const auto& watermark = table().watermark) {
     stored.push_back(plan.of(watermark->time, stored));
-    if (spec_.timed) made.watermarks = {hash_join(hash_join(hash_bytes(declared.name), stored.back()), plan.of(watermark->value, stored))};
+    Fingerprint rule = hash_join(hash_join(hash_bytes(declared.name), stored.back()), plan.of(watermark->value, stored));
+    if (const std::optional<bool> per_split = table().reading.late_per_split) rule = hash_join(rule, *per_split ? 1U : 2U);
+    if (spec_.timed) made.watermarks = {rule};
   }
   made.columns = items_at(stored, spec_.columns);
   return made;
