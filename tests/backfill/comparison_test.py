@@ -7,6 +7,7 @@ from collections import Counter
 from pathlib import Path
 
 import backfills
+import edit_cases
 import restore_paths
 from run import SEED
 
@@ -27,7 +28,7 @@ class Comparison(backfills.BackfillTest):
         self.expect_view("sums", [(1, 11)])
 
     def test_the_effects_of_edits(self):
-        self.tables = f"""CREATE TABLE t ({restore_paths.COLUMNS}) WITH ({self.followed("t")});
+        self.tables = f"""CREATE TABLE t ({edit_cases.COLUMNS}) WITH ({self.followed("t")});
             CREATE TABLE keyed (k INT PRIMARY KEY NOT ENFORCED, x BIGINT) WITH ({self.files_of("keyed", "debezium-json")});
             CREATE TABLE appended (k INT, x INT) WITH ({self.files_of("appended")});"""
         self.start_nodes(1)

@@ -5,58 +5,32 @@ import re
 from collections import Counter
 
 import backfills
+import edit_cases
 
-# {a|b} is a choice. Each query has its own copy of the table t, and gives the columns k and x.
-COLUMNS = "k INT, v INT, w INT, s STRING, xs ARRAY<INT>, ys ARRAY<INT>, ms BIGINT, ts AS TO_TIMESTAMP_LTZ(ms, 3), WATERMARK FOR ts AS ts"
-QUERIES = [
-    "SELECT k, {v|w|v + 1} AS x FROM t {|AS other} WHERE {v > 2 AND w > 1|w > 1 AND v > 2|v > 4}",
-    "SELECT k, v * f AS x FROM t JOIN (VALUES (0, {2|10}), ({1|2}, 3)) AS {c|d}(i, f) ON k = i",
-    "SELECT k, 1 AS x FROM t {|LEFT} JOIN UNNEST({xs|ys|SPLIT(s, '-')|SPLIT(s, '+')}) AS u(e) ON TRUE",
-    "SELECT k, v AS x FROM t {|CROSS JOIN UNNEST(xs) AS u(e)}",
-    "SELECT k, v AS x FROM TABLE(HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '{1|2}' SECOND, INTERVAL '{2|4}' SECOND))",
-    "SELECT k, {MAX|MIN}(v) AS x FROM TABLE(TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '{4|6}' SECOND)) GROUP BY k, window_start, window_end",
-    "SELECT k, v AS x FROM t UNION ALL SELECT k, {w|-w} FROM t {|UNION ALL SELECT k, v FROM t}",
-    "SELECT k, {SUM|MAX}({v|w}) AS x FROM t GROUP BY {k, s|s, k|k} HAVING COUNT(*) > {0|1}",
-    "SELECT k, SUM(v) AS x FROM t GROUP BY GROUPING SETS ((k, w), (k){|, (k)|, (w)})",
-    "SELECT a.k, b.{v|w} AS x FROM t a {|LEFT} JOIN t b ON {a.k = b.k|b.k = a.k} AND a.v {<|>} b.w",
-    "SELECT a.k, c.v AS x FROM t a JOIN t b ON a.k = b.k JOIN t c ON b.k = c.k WHERE a.v + b.v {<|>} c.w",
-    "SELECT a.k, b.v AS x FROM t a JOIN t b ON a.k = b.k AND b.ts BETWEEN a.ts AND a.ts + INTERVAL '{2|5}' SECOND",
-    "SELECT k, v AS x FROM t WHERE v {|NOT} IN (SELECT {w|k} FROM t)",
-    "SELECT k, v AS x FROM t {INTERSECT|EXCEPT} {|ALL} SELECT k, {w|w + 1} FROM t",
-    "SELECT k, v AS x FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k ORDER BY v {ASC|DESC}) AS n FROM t) WHERE n <= {1|2}",
-    "SELECT k, SUM({v|w}) OVER (PARTITION BY k ORDER BY ts ROWS BETWEEN {1|2} PRECEDING AND CURRENT ROW) AS x FROM t",
-    "SELECT * FROM t MATCH_RECOGNIZE (PARTITION BY k ORDER BY ts MEASURES {a|b}.v AS x PATTERN (a b) DEFINE b AS b.v > {2|5})",
-    "SELECT k, SUM({v|w}) AS x FROM t GROUP BY k, SESSION(ts, INTERVAL '{2|4}' SECOND)",
-    "SELECT k, v AS x FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k {|, s} ORDER BY ts {ASC|DESC}) AS n FROM t) WHERE n = 1",
-    "SELECT k, x FROM TO_CHANGELOG(input => TABLE (SELECT k, {v|w} AS x FROM t WHERE v > {1|4}))",
-    # Versions from a deduplication would depend on the order in which the files are read.
-    "WITH r AS (SELECT * FROM WITH_PRIMARY_KEY(TABLE (SELECT k, w, ts FROM t WHERE k IS NOT NULL) PARTITION BY (k))) "
-    "SELECT a.k, b.w {+|-} a.v AS x FROM t a {|LEFT} JOIN r FOR SYSTEM_TIME AS OF a.ts b ON a.{k|v} = b.k",
-]
-LENGTHS = "SELECT k, v + CHAR_LENGTH(s) AS x FROM t"
-CASES = [(COLUMNS, "", query) for query in QUERIES] + [
-    (COLUMNS.replace("v INT, w INT", "{v INT, w INT|w INT, v INT}"), "", LENGTHS),
-    (COLUMNS, ", 'csv.null-literal' = '{none|a}', 'csv.ignore-parse-errors' = '{true|false}'", LENGTHS),
-    (COLUMNS, ", 'csv.quote-character' = '{\"|_}'", LENGTHS),
-    (COLUMNS, ", 'source.path.regex-pattern' = '{.*|.*[13].csv}'", LENGTHS),
-]
 CLOCK = 9  # the key of the row that ends each file and closes its windows; only a bounded job closes those of this row
 CHOICE = re.compile(r"\{(.*?)\}")
 
 
 class RestorePaths(backfills.BackfillTest):
     maxDiff = None
+    cases = edit_cases.FAST
+    settings = "SET 'parallelism.default' = '1';"
+    server = ""  # the URL for lookups and models
+
+    def setUp(self):
+        super().setUp()
+        self.addTypeEqualityFunc(Counter, lambda a, b, msg: self.assertCountEqual(a.items(), b.items(), msg))  # shows the rows that differ
 
     def draw(self, seed):
-        """Chooses two versions of each case, which differ in one choice."""
+        """Chooses two versions of each case, which differ in one choice. Consecutive seeds edit each choice in turn."""
         chance = random.Random(seed)
         self.old, self.new = {}, {}
-        for number, (columns, options, query) in enumerate(CASES):
-            text = f"""CREATE TABLE t ({columns}) WITH (SOURCE{options});
-                CREATE TABLE o{number} (k INT, total BIGINT, n BIGINT) WITH (SINK);
-                INSERT INTO o{number} SELECT k, SUM(x), COUNT(*) FROM ({query}) GROUP BY k;"""
-            before = CHOICE.split(re.sub(r"\bt\b", f"t{number}", text))
-            after, edited = list(before), chance.randrange(1, len(before), 2)
+        for number, case in enumerate(self.cases):
+            text = f"""CREATE TABLE t ({case.columns}) WITH (SOURCE{case.options}); {case.definitions}
+                CREATE TABLE o{number} (k INT, total BIGINT, n BIGINT{case.key}) WITH (SINK{case.sink_options});
+                INSERT INTO o{number} {case.statement.replace("QUERY", case.query)};"""
+            before = CHOICE.split(re.sub(r"\b[tdm]\b", rf"\g<0>{number}", text))
+            after, edited = list(before), 1 + 2 * ((int(seed) + number) % (len(before) // 2))
             for at in range(1, len(before), 2):
                 before[at], other = chance.sample(before[at].split("|"), 2)
                 after[at] = other if at == edited else before[at]
@@ -73,7 +47,8 @@ class RestorePaths(backfills.BackfillTest):
         source = place("in", "csv") + (", 'source.monitor-interval' = '200 ms'" if follows else "")
         rolls = ", 'sink.rolling-policy.rollover-interval' = '50 ms'"
         parts = [one.replace("SOURCE", source).replace("SINK", place(sink, "debezium-json") + rolls) for sink, one in statements.items()]
-        return "SET 'parallelism.default' = '1';" + "\n".join(parts)
+        fixed = f"'connector' = 'filesystem', 'path' = '{self.folder}/fixed.csv', 'format' = 'csv'"
+        return self.settings + "\n".join(parts).replace("FIXED_FILE", fixed).replace("SERVER", self.server)
 
     def add_files(self, run, *numbers):
         (self.folder / f"{self.prefix}{run}-in").mkdir(exist_ok=True)
@@ -118,6 +93,18 @@ class RestorePaths(backfills.BackfillTest):
             self.run_alone(model, edited, f"--from-savepoint={self.prefix}{model}-saved")
             self.assertEqual(self.results(run), self.results(model), seed)
 
+    def check_batch(self, seed):
+        """The input of a batch job cannot grow, so an edit that is not reported must leave the results as they are."""
+        self.draw(seed)
+        self.from_start("batch", self.old, 1, 2)
+        saved = f"--from-savepoint={self.folder}/{self.prefix}batch-saved"
+        edited = self.unreported(self.run_alone("batch", self.new, saved, "--explain", status=None))
+        self.assertEqual(self.unreported(self.weir("submit", "job.sql", saved, status=2)), edited, seed)
+        resumed = self.run_alone("batch", self.new, "--resume", self.saving("batch")[0], "--explain", status=None)
+        self.assertEqual(self.unreported(resumed), edited, seed)
+        self.run_alone("batch", edited, saved)
+        self.assertEqual(self.results("batch"), self.from_start("model", edited, 1, 2), seed)
+
     def check_cluster(self, seed):
         def expect(wanted):
             self.expect(lambda: self.results("job"), wanted, f"seed {seed}")
@@ -134,6 +121,7 @@ class RestorePaths(backfills.BackfillTest):
         self.submit(self.text("job", edited, follows=True), "--from-savepoint", saved)
         self.add_files("job", 3)
         expect(self.from_start("edited", edited, 1, 2, 3))
-        self.upgrade(new, "--backfill=on")
-        expect(self.from_start("new", self.new, 1, 2, 3))
+        backfilled = {sink: (self.new if case.can_backfill else edited)[sink] for sink, case in zip(self.old, self.cases, strict=True)}
+        self.upgrade(self.text("job", backfilled, follows=True), "--backfill=on")
+        expect(self.from_start("new", backfilled, 1, 2, 3))
         self.weir("stop", "job", "--wait")

@@ -1,21 +1,58 @@
 #!/usr/bin/env python3
-"""Many seeds of restore_paths.py."""
+"""Every choice of every case in edit_cases.py."""
 
+import json
+import sys
 import unittest
 
+import edit_cases
 import restore_paths
+import wheels
+from harness import WEIR
 from run import SEED
+from web_service import serve
+
+SEEDS = range(int(SEED), int(SEED) + 5)  # no case has more choices
 
 
-class ManySeeds(restore_paths.RestorePaths):
+def respond(request):
+    if request.method == "GET":
+        key = int(request.query["i"])
+        return 200, {"i": key, "p": key + len(request.path)}
+    body = json.loads(request.body)
+    return 200, {"data": [{"index": index, "embedding": [len(text + body["model"])]} for index, text in enumerate(body["input"])]}
+
+
+class FastCases(restore_paths.RestorePaths):
     def test_standalone_restores(self):
-        for seed in range(int(SEED), int(SEED) + 40):
+        for seed in SEEDS:
             self.check_standalone(seed)
 
     def test_savepoints_and_upgrades_on_a_cluster(self):
         self.start_nodes(1)
-        for seed in range(int(SEED), int(SEED) + 12):
+        for seed in SEEDS:
             self.check_cluster(seed)
+
+
+class FurtherCases(FastCases):
+    cases = edit_cases.FURTHER
+
+    def setUp(self):
+        super().setUp()
+        self.environment.update(wheels.python_environment(WEIR), WEIR_PYTHON=sys.executable)
+        self.server = self.enterContext(serve(respond))
+        self.append("fixed.csv", [(0, 10, 1), (1, 20, 2), (5, 30, 3)])
+        (self.folder / "code_of_edits.py").write_text(edit_cases.FUNCTIONS)
+
+
+class BatchCases(restore_paths.RestorePaths):
+    cases = edit_cases.BATCH
+    settings = restore_paths.RestorePaths.settings + "SET 'execution.runtime-mode' = 'batch';"
+
+    def test_restores(self):
+        self.start_nodes(1)
+        for seed in SEEDS:
+            self.check_batch(seed)
 
 
 if __name__ == "__main__":
