@@ -10,6 +10,7 @@ struct JobRelations {
   std::map<const Relation*, RowStream> streams = {};
   std::map<const Relation*, std::vector<NodeId>> states = {};  // as in GraphBuilder
   std::size_t nodes = 0;                                       // later nodes of the graph belong to no relation
+  std::map<std::string, std::uint64_t> functions = {};         // UserFunctions::definitions()
 };
 
 }  // namespace weir::sql

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include <weir/rows/edited_aggregate.hpp>
-#include <weir/sql/apply.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/optimiser.hpp>
@@ -15,7 +14,7 @@ ScriptVersion::ScriptVersion(const PlannedJob& job, StateOutlines outlines, Scri
       outlines_(std::move(outlines)),
       comparison_(std::move(comparison)),
       all_(inputs_first(relations().sinks)),
-      exact_(comparison_.fingerprints),
+      exact_(comparison_.fingerprints, relations().functions),
       logical_({.is_exact = false}) {
   for (const RelationPtr& relation : all_) {
     RelationFingerprint& made = exact_.amend(*relation);
@@ -53,8 +52,7 @@ std::vector<const Sink*> ScriptVersion::sinks() const {
 }
 
 bool ScriptVersion::has_user_functions() const {
-  return std::ranges::any_of(
-      all_, [](const RelationPtr& relation) { return python_step_of(*relation) == nullptr && names_user_function(relation->identity()); });
+  return std::ranges::any_of(all_, [&](const RelationPtr& relation) { return !exact_.of_functions_in(relation->identity()).empty(); });
 }
 
 std::optional<NodeId> ScriptVersion::node_named(const std::string& name) const {

@@ -17,6 +17,7 @@
 #include <weir/sql/shared_sources.hpp>
 #include <weir/sql/signature_operator.hpp>
 #include <weir/sql/updating_windows.hpp>
+#include <weir/sql/user_functions.hpp>
 
 namespace weir::sql {
 namespace {
@@ -98,6 +99,11 @@ struct JobPlanner::Parts {
   bool reorders_joins = true;
   WholeTransactions whole_transactions = WholeTransactions::Auto;
   std::vector<PlannedMirror> mirrors = {};
+  std::map<std::string, std::uint64_t> functions = {};
+
+  void record_functions(const Catalog& catalog) {
+    if (catalog.user_functions() != nullptr) functions = catalog.user_functions()->definitions();
+  }
 
   void set_whole_transactions(const ScriptSettings& settings) {
     if (const auto whole = settings.given.find("weir.whole-transactions"); whole != settings.given.end()) {
@@ -154,6 +160,7 @@ void JobPlanner::add_insert(const syntax::Statement& insert, const Catalog& cata
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
   parts_->add(at_location(insert.location, [&] { return bind_insert(insert, binder, named); }), settings);
+  parts_->record_functions(catalog);
 }
 
 void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings) {
@@ -162,6 +169,7 @@ void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, 
   parts_->add(
       at_location(query.location, [&] { return bind_printed(binder.bind_query(query), query.location, settings, parts_->connectors); }),
       settings);
+  parts_->record_functions(catalog);
   if (!parts_->connectors.trial) std::ranges::move(consumption_notices(parts_->plan.sinks.back()), std::back_inserter(parts_->notices));
 }
 
@@ -180,6 +188,7 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, c
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
   parts_->add(at_location(view->name.location, [&] { return bind_materialized_view(view, binder); }), settings);
+  parts_->record_functions(catalog);
 }
 
 void JobPlanner::add_mirror(PlannedMirror mirror, const ScriptSettings& settings) {
@@ -225,7 +234,7 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     std::string text = explain(plan.sinks, builder, estimated_rows(plan.sinks, ordering.estimator));
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
     const std::string record = ordering.made.record();
-    *relations = {.sinks = plan.sinks, .streams = builder.streams(), .states = builder.states()};
+    *relations = {.sinks = plan.sinks, .streams = builder.streams(), .states = builder.states(), .functions = parts_->functions};
     JobGraph graph = finish_with_signatures(std::move(builder), {parts_->state_names, record}, location);
     graph.whole_transactions = parts_->whole_transactions;
     return PlannedJob{std::move(graph),          std::move(text),   record,

@@ -1,6 +1,7 @@
 #include <weir/sql/fingerprint.hpp>
 
 #include <algorithm>
+#include <cctype>
 
 #include <weir/base/mapped.hpp>
 #include <weir/rows/calls.hpp>
@@ -18,11 +19,15 @@ bool is_widening_cast(const Expression& call) {
   return from.or_null() == to.or_null() || (from.is_text() && to.id == rows::TypeId::VarChar);
 }
 
-}  // namespace
-
-bool names_user_function(const std::string& identity) {
-  return identity.find(")#") != std::string::npos || identity.find(" #") != std::string::npos;
+bool identity_has_call(const std::string& identity, const std::string& function) {
+  const std::string call = function + "(";
+  for (std::size_t at = identity.find(call); at != std::string::npos; at = identity.find(call, at + 1)) {
+    if (at == 0 || (std::isalnum(static_cast<unsigned char>(identity[at - 1])) == 0 && identity[at - 1] != '_')) return true;
+  }
+  return false;
 }
+
+}  // namespace
 
 RelationFingerprint& Fingerprinter::amend(const Relation& relation) {
   of(relation);
@@ -46,7 +51,7 @@ Fingerprint Fingerprinter::of(const Expression& expression, const Fingerprints& 
   const std::string zone = goes_by_zone(expression) ? expression.session().zone.name() : "";
   const Fingerprint call = hash_join(hash_bytes(std::string(expression.name()) + " " + zone), of_type(expression.type()));
   const Fingerprint made = combined_fingerprint(call, arguments);
-  return options_.changes_functions && expression.function().user != nullptr ? hash_integer(made) : made;
+  return expression.function().user == nullptr ? made : combined_fingerprint(made, of_functions_in(std::string(expression.name()) + "("));
 }
 
 Fingerprints Fingerprinter::of(const Expressions& values, const Fingerprints& columns) const {
@@ -71,8 +76,15 @@ Fingerprint Fingerprinter::of_ttl(const std::optional<Duration>& time) const {
 }
 
 Fingerprint Fingerprinter::of_identity(const std::string& identity) const {
-  const Fingerprint made = hash_bytes(identity);
-  return options_.changes_functions && names_user_function(identity) ? hash_integer(made) : made;
+  return combined_fingerprint(hash_bytes(identity), of_functions_in(identity));
+}
+
+Fingerprints Fingerprinter::of_functions_in(const std::string& identity) const {
+  Fingerprints called;
+  for (const auto& [name, definition] : functions_) {
+    if (identity_has_call(identity, name)) called.push_back(options_.changes_functions ? ~definition : definition);
+  }
+  return called;
 }
 
 RelationFingerprint Fingerprinter::per_row(const Relation& relation, Fingerprint rule, const ColumnList& kept) const {

@@ -40,7 +40,9 @@ class Fingerprinter {
     bool changes_functions = false;  // the same for all Java and Python functions
   };
 
-  explicit Fingerprinter(Options options) : options_(options) {}
+  /// `functions` has the definitions of the script's Java and Python functions, by name.
+  explicit Fingerprinter(Options options, std::map<std::string, Fingerprint> functions = {})
+      : options_(options), functions_(std::move(functions)) {}
 
   const Options& options() const { return options_; }
   bool is_exact() const { return options_.is_exact; }
@@ -55,6 +57,8 @@ class Fingerprinter {
   Fingerprint of_type(const rows::DataType& type) const;
   Fingerprint of_ttl(const std::optional<Duration>& time) const;
   Fingerprint of_identity(const std::string& identity) const;
+  /// Returns those of the Java and Python functions that an identity calls. A string constant can look like such a call.
+  Fingerprints of_functions_in(const std::string& identity) const;
 
   /// For a relation that turns each input row into any number of rows, by `rule`. It has the `kept` input columns, and then its own.
   RelationFingerprint per_row(const Relation& relation, Fingerprint rule, const ColumnList& kept) const;
@@ -64,10 +68,8 @@ class Fingerprinter {
 
  private:
   Options options_;
+  std::map<std::string, Fingerprint> functions_;
   mutable std::map<const Relation*, RelationFingerprint> known_;
 };
-
-/// In an identity, the call of a user-defined function or aggregate ends in "#variant". A string constant can cause a false positive.
-bool names_user_function(const std::string& identity);
 
 }  // namespace weir::sql

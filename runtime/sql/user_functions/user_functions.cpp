@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include <weir/base/hash.hpp>
 #include <weir/rows/user_channel.hpp>
 #include <weir/sql/code_settings.hpp>
 #include <weir/sql/parser.hpp>
@@ -77,6 +78,13 @@ UserFunctions::Loaded& UserFunctions::load(const CatalogEntry& entry) {
   } else {
     for (const auto& [key, value] : entry.table.options) loaded.description[key.text] = value.text;
   }
+  // A Python job only numbers its functions, and Weir's own parameters only limit concurrency.
+  std::uint64_t definition = job == nullptr ? hash_bytes(function.implementation) : 0;
+  for (const auto& [key, value] : function.job_parameters) {
+    if (!key.starts_with("weir.")) definition = hash_join(hash_join(definition, hash_bytes(key)), hash_bytes(value));
+  }
+  if (std::uint64_t& all = definitions_.try_emplace(function.name, definition).first->second; all != definition)
+    all = hash_join(all, definition);
   return variants.emplace_back(std::move(loaded));
 }
 

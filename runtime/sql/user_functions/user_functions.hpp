@@ -39,6 +39,9 @@ class UserFunctions {
   Properties describe(const CatalogEntry& entry) { return load(entry).description; }
   std::shared_ptr<const rows::UserCall> bind(const CatalogEntry& entry, const rows::Expressions& arguments);
 
+  /// By the name of each function that has been loaded, a hash of its class and its job parameters.
+  const std::map<std::string, std::uint64_t>& definitions() const { return definitions_; }
+
  private:
   struct Loaded {
     rows::UserFunction function;
@@ -54,6 +57,7 @@ class UserFunctions {
   const ScriptSettings& settings_;
   const rows::TableConnectors& connectors_;
   std::vector<std::string> jars_;
+  std::map<std::string, std::uint64_t> definitions_;
   std::map<std::string, std::vector<Loaded>> loaded_;  // by name
 };
 
