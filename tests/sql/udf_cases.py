@@ -9,6 +9,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 
 import written_rows
@@ -21,14 +22,17 @@ LIBRARIES = Path(WEIR).resolve().parent.parent / "lib/weir/java"
 SOURCES = sorted(UDFS.glob("example/*.java"))
 CLASSES = {name.lower(): f"example.{file.stem}${name}" for file in SOURCES for name in re.findall(r"class (\w+) extends", file.read_text())}
 RESUME = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
+QUICK_JVM = "-XX:TieredStopAtLevel=1"  # these JVMs end before optimized code pays off
 
 
 def build_jar(jar, sources=SOURCES, libraries=LIBRARIES):
     """The jar has none of Flink's classes."""
     with tempfile.TemporaryDirectory() as classes:
-        options = ["-J-XX:TieredStopAtLevel=1", "-g", "-encoding", "UTF-8", "-proc:none", "-Xlint:all,-classfile", "-Werror"]
+        options = [f"-J{QUICK_JVM}", "-J-XX:+UseSerialGC", "-g", "-encoding", "UTF-8", "-proc:none", "-Xlint:all,-classfile", "-Werror"]
         subprocess.run(["javac", *options, "-cp", f"{libraries}/*", "-d", classes, *sources], check=True)
-        subprocess.run(["jar", "--create", "--file", jar, "-C", classes, "."], check=True)
+        with zipfile.ZipFile(jar, "w", zipfile.ZIP_DEFLATED) as archive:
+            for file in sorted(Path(classes).rglob("*.class")):
+                archive.write(file, file.relative_to(classes))
     return jar
 
 
@@ -49,7 +53,7 @@ class FunctionTest(ClusterTest):
 
     def setUp(self):
         super().setUp()
-        self.environment["WEIR_JAVA_OPTIONS"] = "-XX:TieredStopAtLevel=1"  # these JVMs end before optimized code pays off
+        self.environment["WEIR_JAVA_OPTIONS"] = QUICK_JVM
 
     def query(self, text, *options, status=0):
         return self.weir("sql", "-e", self.declarations + text, "--parallelism", "1", "--quiet", *options, status=status)

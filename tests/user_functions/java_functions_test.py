@@ -1,18 +1,20 @@
 #!/usr/bin/env python3
 """Functions from a jar give the rows that Flink gave, keep their state, and fail with clear messages."""
 
+import functools
 import json
 import os
 import signal
+import subprocess
 import tempfile
 import unittest
 import urllib.request
 from pathlib import Path
 
-from harness import printed_by
+from harness import WEIR, printed_by
 from run import SECONDS
 from shop import STATE
-from udf_cases import LIBRARIES, RESUME, FunctionTest, build_jar, java_declarations
+from udf_cases import LIBRARIES, QUICK_JVM, RESUME, FunctionTest, build_jar, java_declarations
 
 SUMS = """
 CREATE FUNCTION total AS 'Total' USING JAR 'total.jar';
@@ -33,7 +35,33 @@ public class Total extends AggregateFunction<Integer, Total.Sum> {
 }"""
 
 
-class FromOneJar(FunctionTest):
+@functools.cache
+def total_jar(factor, fields):
+    with tempfile.TemporaryDirectory() as name:
+        source = Path(name, "Total.java")
+        source.write_text(TOTAL.replace("FACTOR", str(factor)).replace("FIELDS", fields))
+        return build_jar(Path(name, "total.jar"), [source]).read_bytes()
+
+
+@functools.cache
+def class_archive():
+    """Records the classes that a call loads. A JVM that maps this archive starts faster, and one that cannot ignores it."""
+    folder = Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))
+    (folder / "total.jar").write_bytes(total_jar(1, ""))
+    script = "CREATE FUNCTION total AS 'Total' USING JAR 'total.jar'; SELECT total(x) FROM (VALUES 1) AS t(x)"
+    environment = {**os.environ, "WEIR_JAVA_OPTIONS": f"{QUICK_JVM} -XX:ArchiveClassesAtExit=classes.jsa"}
+    subprocess.run([WEIR, "sql", "-e", script], cwd=folder, env=environment, capture_output=True, timeout=SECONDS, check=False)
+    return folder / "classes.jsa"
+
+
+class JavaTest(FunctionTest):
+    def setUp(self):
+        super().setUp()
+        if class_archive().exists():
+            self.environment["WEIR_JAVA_OPTIONS"] += f" -XX:SharedArchiveFile={class_archive()}"
+
+
+class FromOneJar(JavaTest):
     @classmethod
     def setUpClass(cls):
         cls.jar = build_jar(Path(cls.enterClassContext(tempfile.TemporaryDirectory())) / "functions.jar")
@@ -96,10 +124,9 @@ class FromOneJar(FunctionTest):
         self.assertIn("+I[42]", self.query("SELECT f(21)"))
 
 
-class ChangingJar(FunctionTest):
+class ChangingJar(JavaTest):
     def build(self, factor=1, fields=""):
-        (self.folder / "Total.java").write_text(TOTAL.replace("FACTOR", str(factor)).replace("FIELDS", fields))
-        build_jar(self.folder / "total.jar", [self.folder / "Total.java"])
+        (self.folder / "total.jar").write_bytes(total_jar(factor, fields))
 
     def step(self, factor=1):
         before = self.qty.copy()
@@ -127,6 +154,21 @@ class ChangingJar(FunctionTest):
 
         self.build(fields="public long added;")
         self.assertIn("sink 'totals' is backfilled", self.weir("upgrade", "totals", "totals.sql", "--backfill=on"))
+
+    def test_a_node_caches_signatures_by_the_contents_of_the_jar(self):
+        self.environment["WEIR_JAVA_OPTIONS"] += f" -Xlog:gc:file={self.folder}/jvm-%p.log"
+        self.start_nodes(1, "--node-timeout", "2min", "--worker-hang-timeout", "2min")  # a restart would add a JVM
+        self.build()
+        self.weir("submit", self.script("totals.sql", SUMS), "--parallelism", "1")
+        self.step()
+        entries = list(self.folder.glob("n0/signature-cache/*"))
+        self.assertTrue(entries)
+        for entry in entries:
+            entry.write_text("damaged")
+        before = set(self.folder.glob("jvm-*.log"))
+        self.build(fields="public long added;")
+        self.assertIn("`added` BIGINT", self.weir("upgrade", "totals", "totals.sql", "--dry-run", "--backfill=off", status=None))
+        self.assertEqual(len(set(self.folder.glob("jvm-*.log")) - before), 3, "one JVM for the command, and one on the node for each jar")
 
     def post(self, path, **body):
         url = f"http://{self.environment['WEIR_NODE']}/api/v1/{path}"
