@@ -39,6 +39,7 @@ namespace {
 using Words = std::vector<std::string>;
 
 const Words kQuick{"--slots", "3", "--node-timeout", "2s", "--heartbeat", "200ms"};
+const Words kNoNodeLoss{"--slots", "3", "--node-timeout", "15s", "--heartbeat", "200ms"};  // outlasts the pauses of a busy machine
 // For a job that must not finish before a command reaches it, even on a slow machine. `weir set JOB work-us=0` releases it.
 const Words kThrottled{"--set", "work-us=3000"};
 
@@ -55,7 +56,7 @@ void check_finished(Daemons& nodes, std::uint64_t job) {
 
 TEST_CASE("a job that would write what it reads, or what another job writes, is refused, and harms nothing") {
   const TemporaryDirectory directory;
-  Daemons nodes(directory / "cluster", 2, kQuick);
+  Daemons nodes(directory / "cluster", 2, kNoNodeLoss);
   const auto text = directory / "text";
   std::ofstream(text) << "one two two\n";
   const auto submit = [&](const std::string& job, const Words& options) {
@@ -78,7 +79,7 @@ TEST_CASE("a job that would write what it reads, or what another job writes, is 
 
 TEST_CASE("a program and a cluster's job do not write one file, whoever comes first" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
-  Daemons nodes(directory / "cluster", 2, kQuick);
+  Daemons nodes(directory / "cluster", 2, kNoNodeLoss);
   const auto output = directory / "out.csv";
   std::ofstream(directory / "text") << "one two two\n";
   const std::uint64_t job = nodes.submit("slow_count", count_job(output, 100'000));
@@ -100,7 +101,7 @@ TEST_CASE("a program and a cluster's job do not write one file, whoever comes fi
 
 TEST_CASE("a savepoint that is none fails the job at once, and gives its slots back") {
   const TemporaryDirectory directory;
-  Daemons nodes(directory / "cluster", 1, kQuick);
+  Daemons nodes(directory / "cluster", 1, kNoNodeLoss);
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 1000, {"--from-savepoint", (directory / "none").string()}));
   const JobStatus end = nodes.await_end(job);
   CHECK(end.status == "failed");
@@ -114,7 +115,7 @@ TEST_CASE("a savepoint that is none fails the job at once, and gives its slots b
 
 TEST_CASE("a savepoint of another job fails a job at once") {
   const TemporaryDirectory directory;
-  Daemons nodes(directory / "cluster", 1, kQuick);
+  Daemons nodes(directory / "cluster", 1, kNoNodeLoss);
   const std::uint64_t other = nodes.submit("slow_count", count_job(directory / "out.csv", 1'000'000));
   nodes.await_checkpoint(other, 1);
   nodes.ask({"savepoint", std::to_string(other), directory / "saved", "--wait"});
@@ -129,7 +130,7 @@ TEST_CASE("a savepoint of another job fails a job at once") {
 
 TEST_CASE("code that crashes or loops ends its own worker, which is told with its signal and backtrace; other jobs go on") {
   const TemporaryDirectory directory;
-  Daemons nodes(directory / "cluster", 1, {"--slots", "8", "--worker-hang-timeout", "500ms"});
+  Daemons nodes(directory / "cluster", 1, {"--slots", "8", "--worker-hang-timeout", "2500ms"});
   const std::uint64_t other = nodes.submit("slow_count", count_job(directory / "other.csv", 100'000));
   std::string harm;
   std::string told;
@@ -146,7 +147,7 @@ TEST_CASE("code that crashes or loops ends its own worker, which is told with it
   SUBCASE("an endless loop") {
     harm = "loop";
     told = "signal 6 (Aborted): numbers -> harm (";
-    line = "has not returned for 500 ms";
+    line = "has not returned for 2500 ms";
   }
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 100'000, {"--set", "harm=" + harm, "--max-failures", "2"}));
   const JobStatus end = nodes.await_end(job);

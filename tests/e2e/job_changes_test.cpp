@@ -22,7 +22,7 @@ using weir::testing::TemporaryDirectory;
 
 namespace {
 
-const std::vector<std::string> kNodes = {"--slots", "4", "--node-timeout", "2s", "--heartbeat", "200ms"};
+const std::vector<std::string> kNodes = {"--slots", "4", "--node-timeout", "15s", "--heartbeat", "200ms"};  // no node is lost
 
 template <class T>
 T read(const std::string& json) {

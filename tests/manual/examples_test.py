@@ -39,8 +39,9 @@ class Shell:
         (folder / "work").mkdir()
         for name in ("deploy", "examples"):
             (folder / "work" / name).symlink_to(ROOT / name)
+        # Not a session: Linux can give each session as much processor time as all other tests get together.
         self.process = subprocess.Popen(
-            ["bash"], cwd=folder / "work", env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True
+            ["bash"], cwd=folder / "work", env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, process_group=0
         )
         self.process.stdin.write("trap 'block_status=$?' ERR\n")
 
