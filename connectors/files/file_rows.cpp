@@ -100,7 +100,7 @@ std::unique_ptr<UntypedReader> FileRows::open_rows(Opening opening, OperatorCont
                         .errors = options_.errors,
                         .max_row_bytes = options_.max_row_bytes.value_or(std::numeric_limits<std::uint64_t>::max()),
                         .rows_per_second = options_.rows_per_second,
-                        .may_warn = [this, split](const std::string& advice) { return warned_.insert(split + advice).second; }};
+                        .may_warn = [this, split](const std::string& cause) { return warned_.insert(split + cause).second; }};
   if (opening.adjust) opening.adjust(start);
   if (options_.path == kStandardInputPath) {
     if (context.attempt().job != 0) throw PermanentFailure("a job in a cluster has no standard input; name a file in place of '-'");

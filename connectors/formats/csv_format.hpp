@@ -86,7 +86,7 @@ class CsvRowParser final : public RowParser {
   std::optional<char> bind_by_other_delimiter(const Row& header) override;
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override;
-  std::string take_warning() override;
+  FormatWarning pop_warning() override;
   bool reads_rows_apart() const override { return true; }
 
  private:
@@ -131,7 +131,7 @@ class CsvRowParser final : public RowParser {
   std::optional<FormatError> error_;  // of the row that is read
   std::string complaint_;             // these two: of a field that was misread
   std::string advice_;
-  std::vector<std::string> warnings_;
+  std::vector<FormatWarning> warnings_;
 };
 
 template <NamedRecord T>

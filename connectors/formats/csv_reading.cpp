@@ -86,9 +86,9 @@ CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvO
   for (const ValuePart& field : record_->parts) columns_.push_back(&field);
 }
 
-std::string CsvRowParser::take_warning() {
-  if (warnings_.empty()) return times_.take_warning(file_);
-  std::string warning = std::move(warnings_.front());
+FormatWarning CsvRowParser::pop_warning() {
+  if (warnings_.empty()) return times_.next_warning(file_);
+  FormatWarning warning = std::move(warnings_.front());
   warnings_.erase(warnings_.begin());
   return warning;
 }
@@ -97,7 +97,7 @@ std::optional<FormatError> CsvRowParser::parse(const Row& row, const ValueType& 
   if (row.cut) return cut_row(row);
   if (type.add(records, [&](void* record) { return read(row, record); })) return std::nullopt;
   if (times_.doubt()) {
-    warnings_.push_back(std::move(error_->message));
+    warnings_.push_back(error_->as_warning(FormatWarning::kTimeUnit));
     times_.settle();
     return parse(row, type, records);
   }
@@ -339,7 +339,7 @@ std::optional<FormatError> CsvRowParser::bind_names(const Row& header, const std
   least_width_ = names.size();
   while (least_width_ > 0 && names[least_width_ - 1].empty()) --least_width_;
   warnings_.clear();
-  for (const std::string& warning : columns->warnings) warnings_.push_back(format_error(file_, header, 0, warning).message);
+  for (const std::string& warning : columns->warnings) warnings_.push_back(format_error(file_, header, 0, warning).as_warning());
   return std::nullopt;
 }
 

@@ -38,11 +38,11 @@ class NumberedParser final : public RowParser {
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     auto error = parser_.checks_utf8() ? parser_.parse(row, type, records) : parser_.parse(checked(row), type, records);
-    if (error && error->message.ends_with(error->file_advice)) error->message.resize(error->message.size() - error->file_advice.size());
+    if (error) error->message.resize(error->message.size() - std::exchange(error->file_advice, {}).size());
     const std::uint64_t number = row.begin.line;
     if (error && error->line != number) {
-      error->message.replace(0, place_.size() + 1 + std::to_string(error->line).size(),
-                             place_ + ":" + std::to_string(number) + ", line " + std::to_string(error->line - number + 1));
+      error->set_place(place_ + ":" + std::to_string(number) + ", line " + std::to_string(error->line - number + 1) + ":" +
+                       std::to_string(error->column));
       error->line = number;
     }
     return error;
@@ -50,7 +50,7 @@ class NumberedParser final : public RowParser {
   ParsedRows parse_fast_lines(std::string_view text, std::size_t most, const ValueType& type, void* records) {
     return parser_.parse_usual_rows(text, most, type, records);
   }
-  std::string take_warning() override { return parser_.take_warning(); }
+  FormatWarning pop_warning() override { return parser_.next_warning(); }
   RowContent content() const override { return parser_.content(); }
 
  private:
@@ -81,7 +81,7 @@ class JsonMessageParser final : public RowParser {
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override {
     return looked_ ? parser_.parse_fast_lines(text, most, type, records) : ParsedRows{};
   }
-  std::string take_warning() override { return warning_.empty() ? parser_.take_warning() : std::exchange(warning_, {}); }
+  FormatWarning pop_warning() override { return warning_ ? std::exchange(warning_, {}) : parser_.next_warning(); }
   RowContent content() const override { return parser_.content(); }
 
  private:
@@ -105,10 +105,12 @@ class JsonMessageParser final : public RowParser {
       if (field_for(name, value_->parts)) return;
       wrapped = wrapped || name == "payload";
     }
-    warning_ = place_ + ":" + std::to_string(row.begin.line) + ": the message has none of the record's fields, such as " +
-               quoted_excerpt(value_->parts.front().name) + ", so the record is empty";
+    warning_.place = place_ + ":" + std::to_string(row.begin.line);
+    warning_.reason =
+        "the message has none of the record's fields, such as " + quoted_excerpt(value_->parts.front().name) + ", so the record is empty";
     if (wrapped)
-      warning_ += "; Kafka Connect has wrapped it: set value.converter.schemas.enable=false, or read a record with a field 'payload'";
+      warning_.reason +=
+          "; Kafka Connect has wrapped it: set value.converter.schemas.enable=false, or read a record with a field 'payload'";
   }
 
   std::string place_;
@@ -116,7 +118,7 @@ class JsonMessageParser final : public RowParser {
   NumberedParser<JsonRowParser> parser_;
   std::string unframed_;
   bool looked_ = false;
-  std::string warning_;
+  FormatWarning warning_;
 };
 
 bool fits_csv(const ValueType& value) {

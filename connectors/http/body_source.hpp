@@ -86,7 +86,7 @@ class BodySource final : public messaging::TransportSource<Source<T>, Transport>
       records->set_output(value_type<std::vector<T>>(), &batch_of<T>(batch).records.own());
       return records->decode(messages, batch, bad);
     }
-    std::string take_warning() override { return records->take_warning(); }
+    FormatWarning pop_warning() override { return records->next_warning(); }
 
     std::unique_ptr<messaging::RecordDecoder> records;
   };

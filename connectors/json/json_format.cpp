@@ -48,11 +48,11 @@ std::optional<FormatError> JsonRowParser::parse(const Row& row, const ValueType&
     constexpr std::size_t kMostWarnings = 16;  // names come from outside
     if (near_misses_.size() == kMostWarnings || std::ranges::find(near_misses_, miss) != near_misses_.end()) continue;
     near_misses_.push_back(miss);
-    warnings_.push_back(format_error(file_, row, 0, miss).message);
+    warnings_.push_back(format_error(file_, row, 0, miss).as_warning());
   }
   if (is_read) return std::nullopt;
   if (!reading.doubts()) return reading.error(file_, row);
-  warnings_.push_back(reading.error(file_, row).message);
+  warnings_.push_back(reading.error(file_, row).as_warning(FormatWarning::kTimeUnit));
   times_.settle();
   return parse(row, type, records);
 }
@@ -61,9 +61,9 @@ ParsedRows JsonRowParser::parse_usual_rows(std::string_view text, std::size_t mo
   return direct_->read_lines(text.substr(0, max_row_bytes_), most, type, records, times_);
 }
 
-std::string JsonRowParser::take_warning() {
-  if (warnings_.empty()) return times_.take_warning(file_);
-  std::string warning = std::move(warnings_.front());
+FormatWarning JsonRowParser::pop_warning() {
+  if (warnings_.empty()) return times_.next_warning(file_);
+  FormatWarning warning = std::move(warnings_.front());
   warnings_.erase(warnings_.begin());
   return warning;
 }

@@ -59,7 +59,7 @@ class JsonRowParser final : public RowParser {
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override;
-  std::string take_warning() override;
+  FormatWarning pop_warning() override;
   bool checks_utf8() const override { return true; }
   bool reads_rows_apart() const override { return true; }
   RowContent content() const override;
@@ -71,7 +71,7 @@ class JsonRowParser final : public RowParser {
   std::uint64_t max_row_bytes_;
   JsonDocument document_;
   TimeNumbers times_;
-  std::vector<std::string> warnings_;
+  std::vector<FormatWarning> warnings_;
   std::vector<std::string> near_misses_;  // that people were warned of
 };
 

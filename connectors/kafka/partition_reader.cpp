@@ -98,10 +98,10 @@ ReadResult PartitionReader::read_any(AnyBatch& batch, std::size_t max_records) {
 }
 
 void PartitionReader::pass_on_warnings() {
-  for (std::string warning; !(warning = decoder_->take_warning()).empty();) {
-    std::string gist = warning.substr(std::min(warning.find(": "), warning.size()));  // without its position and its numbers
+  while (const FormatWarning warning = decoder_->next_warning()) {
+    std::string gist = warning.reason;  // reasons that differ only in their numbers are repetitions
     std::erase_if(gist, ascii::is_digit);
-    if (options_.warned.size() < kMostWarnings && options_.warned.insert(std::move(gist)).second) warn(context_.name(), warning);
+    if (options_.warned.size() < kMostWarnings && options_.warned.insert(std::move(gist)).second) warn(context_.name(), warning.text());
   }
 }
 

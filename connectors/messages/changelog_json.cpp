@@ -25,7 +25,7 @@ class ChangeParser final : public CodecParser {
   }
 
   bool ready(std::string_view /*message*/) override { return true; }
-  std::string take_warning() override { return rows_ ? rows_->take_warning() : ""; }
+  FormatWarning pop_warning() override { return rows_ ? rows_->next_warning() : FormatWarning(); }
 
   std::optional<FormatError> parse(const Row& message, const ValueType& type, void* records) override {
     if (!rows_) make_row_parser(*type.element);
@@ -168,7 +168,7 @@ class ChangeParser final : public CodecParser {
 
   FormatError error_at(const Row& message, std::size_t byte, const std::string& text) const {
     const std::uint64_t number = message.begin.line;
-    return {place_ + ":" + std::to_string(number) + ":" + std::to_string(byte + 1) + ": " + text, number, byte + 1};
+    return FormatError::at(place_ + ":" + std::to_string(number) + ":" + std::to_string(byte + 1), text, number, byte + 1);
   }
 
   const std::string place_;

@@ -27,10 +27,8 @@ class BadMessages {
   BadRowHandler rows_;
 };
 
-class Decoder {
+class Decoder : public FormatWarnings {
  public:
-  virtual ~Decoder() = default;
-
   /// Decodes messages in order and returns how many it has consumed, bad ones included. A message may yield any number of records. The
   /// decoder keeps no pointer into a message.
   ///
@@ -39,8 +37,6 @@ class Decoder {
   virtual std::size_t decode(Messages messages, AnyBatch& batch, BadMessages& bad) = 0;
   /// Moves the output that the decoder still holds into the batch.
   virtual void flush(AnyBatch& /*batch*/) {}
-  /// A warning about the messages since the last call; mostly empty.
-  virtual std::string take_warning() { return {}; }
 };
 
 /// The value as parsers take it; empty if the message has none.

@@ -15,7 +15,7 @@ class BareKeyParser final : public RowParser {
     append_json_text(quoted_, row.text);
     return json_->parse(message_row(quoted_, row.begin.line), type, records);
   }
-  std::string take_warning() override { return json_->take_warning(); }
+  FormatWarning pop_warning() override { return json_->next_warning(); }
 
  private:
   std::unique_ptr<RowParser> json_;
@@ -135,9 +135,9 @@ std::optional<FormatError> RecordDecoder::fill_envelope(const Message& message, 
   return std::nullopt;
 }
 
-std::string RecordDecoder::take_warning() {
-  std::string warning = values_->take_warning();
-  return warning.empty() && keys_ ? keys_->take_warning() : warning;
+FormatWarning RecordDecoder::pop_warning() {
+  FormatWarning warning = values_->next_warning();
+  return !warning && keys_ ? keys_->next_warning() : warning;
 }
 
 std::unique_ptr<RecordDecoder> RecordDecoders::make(const Origin& origin, OperatorContext& context) {

@@ -41,7 +41,7 @@ class RecordDecoder final : public Decoder {
   }
 
   std::size_t decode(Messages messages, AnyBatch& batch, BadMessages& bad) override;
-  std::string take_warning() override;
+  FormatWarning pop_warning() override;
 
  private:
   struct Wrapping;

@@ -162,6 +162,9 @@ void TimeNumbers::note(std::string_view text, ClockChange change) {
                : " is in the hour that is skipped when clocks are put forward; such times are read with the offset before it");
 }
 
-std::string TimeNumbers::take_warning(const std::string& file) { return note_.empty() ? "" : file + ": " + std::exchange(note_, {}); }
+FormatWarning TimeNumbers::next_warning(const std::string& file) {
+  if (note_.empty()) return {};
+  return {file, std::exchange(note_, {}), FormatWarning::kClockChange};
+}
 
 }  // namespace weir

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include <weir/base/time.hpp>
+#include <weir/connectors/format_warning.hpp>
 
 namespace weir {
 
@@ -58,7 +59,8 @@ class TimeNumbers {
   /// The first local time that a change of clocks has skipped or repeated gets a warning.
   void note(std::string_view text, ClockChange change);
   /// Mostly empty.
-  std::string take_warning(const std::string& file);
+  FormatWarning next_warning(const std::string& file);
+  std::string take_warning(const std::string& file) { return next_warning(file).text(); }
 
  private:
   static constexpr std::int64_t kUsualFrom = 631'152'000'000;  // milliseconds: 1990

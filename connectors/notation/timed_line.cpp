@@ -24,7 +24,7 @@ class TimedLineParser final : public RowParser {
     });
     return std::nullopt;
   }
-  std::string take_warning() override { return notes_.take_warning(place_); }
+  FormatWarning pop_warning() override { return notes_.next_warning(place_); }
 
  private:
   FormatError no_time(const Row& row) const {

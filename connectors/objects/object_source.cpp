@@ -17,7 +17,7 @@ class WholeLines final : public RowParser {
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     return row.cut ? row_too_long(split_, row) : parser_->parse(row, type, records);
   }
-  std::string take_warning() override { return parser_->take_warning(); }
+  FormatWarning pop_warning() override { return parser_->next_warning(); }
 
  private:
   const std::string split_;

@@ -35,23 +35,20 @@ class FixedSchemaParser final : public CodecParser {
       fault = reader.read(row.text, record);
       return !fault;
     });
-    if (const std::string warning = reader.take_warning(); !warning.empty()) warning_ = location_of(row) + ": " + warning;
+    if (const std::string warning = reader.take_warning(); !warning.empty()) warning_ = {location_of(row), warning};
     if (!fault) return std::nullopt;
-    return FormatError{location_of(row) + ":" + std::to_string(fault->at + 1) + ": " + fault->text,
-                       row.begin.line,
-                       fault->at + 1,
-                       false,
-                       false,
-                       fault->details};
+    FormatError error = FormatError::at(location_of(row) + ":" + std::to_string(fault->at + 1), fault->text, row.begin.line, fault->at + 1);
+    error.details = fault->details;
+    return error;
   }
-  std::string take_warning() override { return std::exchange(warning_, {}); }
+  FormatWarning pop_warning() override { return std::exchange(warning_, {}); }
 
  private:
   std::string location_of(const Row& row) const { return place_ + ":" + std::to_string(row.begin.line); }
 
   const std::shared_ptr<SharedBodyReader> reader_;  // owned by the task's parsers
   const std::string place_;
-  std::string warning_;
+  FormatWarning warning_;
 };
 
 class FixedSchemaEncoder final : public CodecEncoder {

@@ -33,19 +33,14 @@ class JsonBodyReader final : public BodyReader {
       return BodyFault{0, misfit.what(), misfit.details()};
     }
     const auto error = parser_->parse(message_row(body, 1), slot_, choice_ != nullptr ? choice_->of(value) : value);
-    if (error) return BodyFault{std::max<std::size_t>(error->column, 1) - 1, without_place(error->message)};
+    if (error) return BodyFault{std::max<std::size_t>(error->column, 1) - 1, std::string(error->reason())};
     put_name(match_, title_, value);
     return std::nullopt;
   }
 
-  std::string take_warning() override { return without_place(parser_->take_warning()); }
+  std::string take_warning() override { return parser_->next_warning().reason; }
 
  private:
-  static std::string without_place(const std::string& message) {
-    const std::size_t colon = message.find(": ");
-    return colon == std::string::npos ? message : message.substr(colon + 2);
-  }
-
   const std::string title_;
   const FieldMatch match_;
   const ValuePart* const choice_;

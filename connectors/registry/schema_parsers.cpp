@@ -135,14 +135,14 @@ class SchemaParser final : public CodecParser {
       fault = known_->reader->read(body, record);
       return !fault;
     });
-    if (const std::string warning = known_->reader->take_warning(); !warning.empty()) warning_ = at(row) + ": " + warning;
+    if (const std::string warning = known_->reader->take_warning(); !warning.empty()) warning_ = {at(row), warning};
     if (!fault) return std::nullopt;
     FormatError located = error(row, std::max(fault->at + row.text.size(), body.size()) - body.size(), fault->text);
     located.details = fault->details;
     return located;
   }
 
-  std::string take_warning() override { return std::exchange(warning_, {}); }
+  FormatWarning pop_warning() override { return std::exchange(warning_, {}); }
 
  private:
   /// Its size; 0 if it is none.
@@ -171,7 +171,7 @@ class SchemaParser final : public CodecParser {
 
   std::string at(const Row& row) const { return place_ + ":" + std::to_string(row.begin.line); }
   FormatError error(const Row& row, std::size_t byte, const std::string& text) const {
-    return {at(row) + ":" + std::to_string(byte + 1) + ": " + text, row.begin.line, byte + 1};
+    return FormatError::at(at(row) + ":" + std::to_string(byte + 1), text, row.begin.line, byte + 1);
   }
 
   const CodecReading reading_;
@@ -184,7 +184,7 @@ class SchemaParser final : public CodecParser {
   TaskSchemas::Known* known_ = nullptr;
 
   std::string joined_;
-  std::string warning_;
+  FormatWarning warning_;
 };
 
 }  // namespace

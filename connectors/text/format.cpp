@@ -38,15 +38,22 @@ void append_plain_digits(std::string& out, Real number) {
 
 }  // namespace
 
+FormatError FormatError::at(std::string place, std::string_view reason, std::uint64_t line, std::uint64_t column) {
+  const std::size_t bytes = place.size();
+  return {.message = std::move(place.append(": ").append(reason)), .line = line, .column = column, .place_bytes = bytes};
+}
+
+void FormatError::set_place(std::string_view place) {
+  message = std::string(place).append(": ").append(reason());
+  place_bytes = place.size();
+}
+
 FormatError format_error(std::string_view file, const Row& row, std::size_t at, std::string_view text) {
   const std::string_view before = row.text.substr(0, at);
   const auto line_begin = before.rfind('\n');
   const std::uint64_t line = row.begin.line + static_cast<std::uint64_t>(std::count(before.begin(), before.end(), '\n'));
   const std::uint64_t column = line_begin == std::string_view::npos ? at + 1 : at - line_begin;
-  std::string message(file);
-  message += ":" + std::to_string(line) + ":" + std::to_string(column) + ": ";
-  message += text;
-  return {.message = std::move(message), .line = line, .column = column};
+  return FormatError::at(std::string(file) + ":" + std::to_string(line) + ":" + std::to_string(column), text, line, column);
 }
 
 FormatError row_too_long(std::string_view file, const Row& row) {

@@ -25,6 +25,7 @@
 #include <weir/base/check.hpp>
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
+#include <weir/connectors/format_warning.hpp>
 #include <weir/record/value_type.hpp>
 
 namespace weir {
@@ -64,6 +65,15 @@ struct FormatError {
   bool empty = false;           // the row has no values at all: there is nothing to leave out
   SharedErrorDetails details = {};
   std::string_view file_advice = {};  // a constant at the end of the message that applies only to files
+  std::size_t place_bytes = 0;        // the length of the place with which the message begins; 0 if it is unknown
+
+  /// Composes the message as "PLACE: REASON".
+  static FormatError at(std::string place, std::string_view reason, std::uint64_t line, std::uint64_t column);
+  std::string_view place() const { return std::string_view(message).substr(0, place_bytes); }
+  /// Includes any advice that was appended to the message.
+  std::string_view reason() const { return std::string_view(message).substr(place_bytes == 0 ? 0 : place_bytes + 2); }
+  void set_place(std::string_view place);
+  FormatWarning as_warning(std::string_view kind = {}) const { return {std::string(place()), std::string(reason()), kind}; }
 
   friend bool operator==(const FormatError&, const FormatError&) = default;
 };
@@ -140,15 +150,12 @@ struct ParsedRows {
 };
 
 /// Reads the rows of one file as records of a type that it does not know. A reader of rows of type T is a RecordReader<T, …>.
-class RowParser {
+class RowParser : public FormatWarnings {
  public:
-  virtual ~RowParser() = default;
   virtual bool expects_header() const { return false; }
   virtual std::optional<FormatError> bind(const Row&) { return std::nullopt; }
   /// Adds the row's record to `records`, a container of type `type`, or says what is wrong with the row.
   virtual std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) = 0;
-  /// What people should know of the rows that were read since the last call, one warning at a time; mostly nothing.
-  virtual std::string take_warning() { return {}; }
   /// Whether it finds bytes that are no UTF-8 by itself, without Row::not_utf8.
   virtual bool checks_utf8() const { return false; }
   /// After bind() has refused a row: takes it as the header if it is one with another delimiter, and returns that.

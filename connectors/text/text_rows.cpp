@@ -87,9 +87,9 @@ std::size_t TextRows::read_fast_path_rows(const ValueType& type, void* records, 
 
 ReadResult TextRows::finish_read(ReadResult result) {
   bad_rows_.flush();
-  for (std::string warning; !(warning = start_.parser->take_warning()).empty();) {
-    const std::string advice = warning.substr(std::min(warning.rfind(';'), warning.size()));
-    if (!start_.may_warn || start_.may_warn(advice)) warn(context_.name(), warning);
+  while (const FormatWarning warning = start_.parser->next_warning()) {
+    const std::string cause = warning.kind.empty() ? warning.reason : std::string(warning.kind);
+    if (!start_.may_warn || start_.may_warn(cause)) warn(context_.name(), warning.text());
   }
   return result;
 }

@@ -32,8 +32,8 @@ class TextRows final : public UntypedReader {
     BadRowOptions errors = {};
     std::uint64_t max_row_bytes = kMaxRowBytes;  // the scanner's
     double rows_per_second = 0;                  // 0: as many as it can
-    /// Asked before a warning of the parser is shown, where a text is opened more than once. It gets the part after the last semicolon.
-    std::function<bool(const std::string& advice)> may_warn = {};
+    /// Asked before a warning of the parser is shown, where a text is opened more than once. It gets its kind, or else its reason.
+    std::function<bool(const std::string& cause)> may_warn = {};
     /// Where it is set, it is told of a bad row in place of `errors`, and the read ends there. Reading continues only after go_to().
     std::function<void(const FilePosition& begin)> on_bad_row = {};
   };

@@ -88,10 +88,7 @@ class AvroFileDecoder final : public RowDecoder {
     }
     return std::nullopt;
   }
-  std::string take_warning() override {
-    const std::string warning = reader_ ? reader_->take_warning() : "";
-    return warning.empty() ? warning : file_ + ": " + warning;
-  }
+  FormatWarning pop_warning() override { return {file_, reader_ ? reader_->take_warning() : ""}; }
   std::size_t size() const override { return columns_.front().size(); }
   DecodedRows take() override { return {size(), picked_.pick(share(std::exchange(columns_, vectors_for(layout_->fields()))))}; }
 

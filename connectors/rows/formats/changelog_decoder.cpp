@@ -94,7 +94,7 @@ class ChangelogDecoder final : public RowDecoder, public EnvelopeDecoder {
   }
 
   std::size_t size() const override { return changes_.size(); }
-  std::string take_warning() override { return json_.take_warning(); }
+  FormatWarning pop_warning() override { return json_.next_warning(); }
 
   DecodedRows take() override {
     const Vectors read = json_.take(changelog_.is_in_payload ? 2 : 1);

@@ -28,7 +28,7 @@ class CodecDecoder : public RowDecoder {
       : reading_(std::move(reading)), parser_(reading_->parsers(place, topic)) {}
 
   bool ready(std::string_view message) final { return parser_->ready(message); }
-  std::string take_warning() final { return parser_->take_warning(); }
+  FormatWarning pop_warning() final { return parser_->next_warning(); }
 
  protected:
   const SharedReading& reading() const { return *reading_; }

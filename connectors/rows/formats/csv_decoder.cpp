@@ -135,7 +135,7 @@ class CsvDecoder final : public RowDecoder {
     bad_fields_.publish(size());
     return {size(), columns_.take()};
   }
-  std::string take_warning() override { return std::exchange(warning_, {}); }
+  FormatWarning pop_warning() override { return std::exchange(warning_, {}); }
 
  private:
   struct Place {
@@ -191,7 +191,7 @@ class CsvDecoder final : public RowDecoder {
       rest.remove_prefix(part.size());
       if (rest.starts_with('\n') || rest.starts_with("\r\n")) {
         if (!trimmed(rest).empty() && !std::exchange(has_warned_of_lines_, true))
-          warning_ = format_error(place_, row, 0, "the message has several lines; only the first line of a message is read").message;
+          warning_ = format_error(place_, row, 0, "the message has several lines; only the first line of a message is read").as_warning();
         break;
       }
       rest.remove_prefix(rest.empty() ? 0 : 1);
@@ -213,7 +213,8 @@ class CsvDecoder final : public RowDecoder {
     error = explained(std::move(error), row);
     if (is_read) {
       has_warned_ = true;
-      warning_ = error.message + "; such fields are read as NULL";
+      warning_ = error.as_warning(FormatWarning::kNullField);
+      warning_.reason += "; such fields are read as NULL";
       return std::nullopt;
     }
     columns_.drop_rows(columns_.size());
@@ -429,7 +430,7 @@ class CsvDecoder final : public RowDecoder {
   std::string scratch_;
   std::string padded_;      // a copy of a row that lacks padding
   std::string with_feeds_;  // a row whose CRs are LFs
-  std::string warning_;
+  FormatWarning warning_;
   BadFields bad_fields_;
   bool has_warned_of_lines_ = false;
   bool has_warned_ = false;

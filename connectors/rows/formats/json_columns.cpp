@@ -391,8 +391,10 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
   const auto& fault = reading.first_fault();
   bad_fields_.keep_rows(columns_.size());
   if (is_read) {
-    if (fault && !std::exchange(has_warned_, true))
-      warning_ = error_at(fault->at, fault->message).message + "; such fields are read as NULL";
+    if (fault && !std::exchange(has_warned_, true)) {
+      warning_ = error_at(fault->at, fault->message).as_warning(FormatWarning::kNullField);
+      warning_.reason += "; such fields are read as NULL";
+    }
     return std::nullopt;
   }
   // As in Flink, the objects of an array that came before its fault stay where errors are ignored.

@@ -36,7 +36,8 @@ class JsonColumns {
   Vectors take(std::size_t envelope_levels = 0);
   const std::string& place() const { return place_; }
   /// About the first field that became NULL for being bad; afterwards nothing.
-  std::string take_warning() { return std::exchange(warning_, {}); }
+  FormatWarning next_warning() { return std::exchange(warning_, {}); }
+  std::string take_warning() { return next_warning().text(); }
 
  private:
   struct Place;
@@ -52,7 +53,7 @@ class JsonColumns {
   std::unique_ptr<Place> root_;
   FastJsonRows fast_rows_;
   BadFields bad_fields_;
-  std::string warning_;
+  FormatWarning warning_;
   bool has_warned_ = false;
 };
 

@@ -24,7 +24,7 @@ class JsonDecoder final : public RowDecoder {
     rows.columns.resize(columns_);
     return rows;
   }
-  std::string take_warning() override { return json_.take_warning(); }
+  FormatWarning pop_warning() override { return json_.next_warning(); }
   bool reads_rows_apart() const override { return true; }
 
  private:

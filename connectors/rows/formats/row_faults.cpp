@@ -14,8 +14,7 @@ FormatError too_long_error(std::string_view place, const Row& row) {
 
 FormatError with_encoding_advice(FormatError error, const Row& row) {
   if (!is_utf8(error.message)) {  // it quotes the row, after a file's name that stays as it is
-    const std::size_t place = error.message.find(":" + std::to_string(error.line) + ":" + std::to_string(error.column) + ": ");
-    const auto quoted = error.message.begin() + static_cast<std::ptrdiff_t>(std::min(place, error.message.size()));
+    const auto quoted = error.message.begin() + static_cast<std::ptrdiff_t>(error.place().size());
     std::replace_if(quoted, error.message.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x80; }, '?');
   }
   if (packed_format_of(row.text) != nullptr) return error;  // it is not text in any encoding

@@ -114,9 +114,9 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
     signs_.clear();
   }
 
-  std::string take_warning() override {
-    if (warning_.empty()) warning_ = value_.decoder->take_warning();
-    if (warning_.empty() && key_) warning_ = key_->decoder->take_warning();
+  FormatWarning pop_warning() override {
+    if (!warning_) warning_ = value_.decoder->next_warning();
+    if (!warning_ && key_) warning_ = key_->decoder->next_warning();
     return std::exchange(warning_, {});
   }
 
@@ -175,8 +175,7 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
   void add_rows(const Message& message, std::uint32_t value) {
     const std::size_t rows = key_ ? key_->newest.size() : 1;
     if (rows == 0)
-      warning_ =
-          split_ + ":" + std::to_string(message.offset) + ": a message without a key is left out, since the table has a 'key.format'";
+      warning_ = {split_ + ":" + std::to_string(message.offset), "a message without a key is left out, since the table has a 'key.format'"};
     for (std::size_t i = 0; i < rows; ++i) {
       if (key_) key_->keep(key_->newest[i]);
       value_.keep(value);
@@ -199,7 +198,7 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
   std::vector<MetadataColumn> metadata_;
   messaging::JoinedValues joined_;
   std::vector<Sign> signs_;  // of upserts
-  std::string warning_;
+  FormatWarning warning_;
 };
 
 SourceProperties MessageScan::facts() const {

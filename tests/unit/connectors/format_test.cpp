@@ -41,6 +41,23 @@ TEST_CASE("an error names file, line and column, counting the lines within the r
   CHECK(error.column == 4);
 }
 
+TEST_CASE("an error keeps its place and its reason apart, whatever they contain") {
+  FormatError error = format_error("a:1:1: b.csv", {.text = "x"}, 0, "wrong: x");
+  error.message += "; fix it";
+  CHECK(std::string(error.place()) == "a:1:1: b.csv:1:1");
+  CHECK(error.as_warning().reason == "wrong: x; fix it");
+  CHECK(error.as_warning().text() == error.message);
+  error.set_place("bids/3");
+  CHECK(error.message == "bids/3: wrong: x; fix it");
+}
+
+TEST_CASE("a parser that warns only in text is heard") {
+  struct Plain final : FormatWarnings {
+    std::string take_warning() override { return "in:1: odd"; }
+  };
+  CHECK(Plain().next_warning().text() == "in:1: odd");
+}
+
 TEST_CASE("an excerpt is one short printable line") {
   CHECK(quoted_excerpt("abc") == "'abc'");
   CHECK(quoted_excerpt(std::string_view("a\n\0b", 4)) == "'a\\x0a\\x00b'");
