@@ -1,6 +1,7 @@
 #include <weir/avro/avro_writing.hpp>
 
 #include <algorithm>
+#include <exception>
 #include <map>
 
 namespace weir {
@@ -157,17 +158,18 @@ class AvroPlanner {
   BodyWriter plan_union(const AvroType& written, const ValueType& type) const {
     if (BodyWriter choice = plan_choice(written, type)) return choice;
     std::vector<std::pair<const AvroType*, BodyWriter>> fitting;
-    Error misfit;
+    std::exception_ptr misfit;
     for (std::size_t i = 0; i < written.parts.size(); ++i) {
       const AvroType& branch = schema_[written.parts[i]];
       if (branch.kind == Written::Null || branch.kind == Written::Union) continue;
       try {
         fitting.emplace_back(&branch, behind(encoded_long(i), plan(branch, type)));
-      } catch (const PermanentFailure& failure) {
-        if (misfit.message.empty() || branch.kind == Written::Record) misfit = {failure.what(), failure.details()};
+      } catch (const PermanentFailure&) {
+        if (!misfit || branch.kind == Written::Record) misfit = std::current_exception();
       }
     }
-    if (fitting.empty()) throw PermanentFailure(misfit.message.empty() ? Error{"the schema has only null for it"} : misfit);
+    if (fitting.empty() && misfit) std::rethrow_exception(misfit);
+    if (fitting.empty()) throw PermanentFailure("the schema has only null for it");
     const auto is_record = [&](std::size_t place) { return schema_[place].kind == Written::Record; };
     const bool is_named =
         match_fields({}, type, options_.name_field).name != nullptr && std::ranges::count_if(written.parts, is_record) > 1;

@@ -9,6 +9,12 @@
 namespace weir {
 namespace {
 
+struct FieldMismatch : PermanentFailure {
+  FieldMismatch(std::string_view why, const ErrorDetails& located)
+      : PermanentFailure(("field '" + located.subject + "': ").append(why), located), reason(why) {}
+  std::string reason;
+};
+
 /// What the field holds, also if it is optional.
 const ValueType& held_type(const ValuePart& part) { return part.type->kind == Kind::Optional ? *part.type->element : *part.type; }
 
@@ -125,15 +131,16 @@ std::size_t symbol_index(std::string_view symbol, std::span<const std::string> s
 void fail_missing_field() { throw Failure("the message's schema lacks it; " + term::kNullableField.text(), term::kNullableField); }
 
 void fail_in_field(std::string_view name, std::string_view message, const SharedErrorDetails& details) {
-  const auto label = [](const std::string& path) { return "field '" + path + "': "; };
   ErrorDetails located = *details;
   located.code = error_codes::kFieldMismatch.name;
   located.subject = name;
-  if (details.is(error_codes::kFieldMismatch)) {  // from an inner field
-    located.subject += "." + details->subject;
-    message = message.substr(std::min(label(details->subject).size(), message.size()));
-  }
-  throw PermanentFailure(label(located.subject).append(message), located);
+  throw FieldMismatch(message, located);
+}
+
+void fail_in_field(std::string_view name, const Failure& inner) {
+  const auto* nested = dynamic_cast<const FieldMismatch*>(&inner);
+  if (nested == nullptr) fail_in_field(name, inner.what(), inner.details());
+  fail_in_field(std::string(name) + "." + inner.details()->subject, nested->reason, inner.details());
 }
 
 std::string field_name_of(const ValueType& record, std::size_t index) {

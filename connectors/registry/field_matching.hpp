@@ -55,6 +55,8 @@ std::size_t symbol_index(std::string_view symbol, std::span<const std::string> s
 
 /// Throws PermanentFailure with the field's name before the message, or before the path in it: "field 'address.city': …".
 [[noreturn]] void fail_in_field(std::string_view name, std::string_view message, const SharedErrorDetails& details = {});
+/// The same for a failure within the field. If that names an inner field, the two names are joined to a path.
+[[noreturn]] void fail_in_field(std::string_view name, const Failure& inner);
 
 /// Runs `work`, and names the field in a PermanentFailure.
 template <class Work>
@@ -62,7 +64,7 @@ auto in_field(std::string_view name, const Work& work) {
   try {
     return work();
   } catch (const PermanentFailure& failure) {
-    fail_in_field(name, failure.what(), failure.details());
+    fail_in_field(name, failure);
   }
 }
 

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <exception>
 #include <map>
 
 #include <nlohmann/json.hpp>
@@ -160,15 +161,16 @@ class JsonPlanner {
       };
     }
     std::vector<BodyWriter> fitting;
-    Error misfit{"the schema allows no value for it"};
+    std::exception_ptr misfit;
     for (const AllOf& way : ways_of(schemas)) {
       try {
         fitting.push_back(plan_way(way, type));
-      } catch (const PermanentFailure& failure) {
-        misfit = {failure.what(), failure.details()};
+      } catch (const PermanentFailure&) {
+        misfit = std::current_exception();
       }
     }
-    if (fitting.empty()) throw PermanentFailure(misfit);
+    if (fitting.empty() && misfit) std::rethrow_exception(misfit);
+    if (fitting.empty()) throw PermanentFailure("the schema allows no value for it");
     return fitting.size() == 1 ? fitting.front() : first_that_takes(std::move(fitting));
   }
 
