@@ -24,7 +24,7 @@ SearchCluster cluster_of(const TableOptions& options) {
                         .authorities = options.text("tls.authorities").value_or(""),
                         .insecure = options.enabled("allow-insecure")};
   if (cluster.hosts.empty()) options.refuse("hosts", "must not be empty");
-  if (!cluster.password.empty() && !options.has("username")) options.refuse("password", "needs 'username'");
+  if (!cluster.password.empty() && !options.has("username")) options.refuse_without("password", {"username"}, "needs 'username'");
   for (std::string& host : cluster.hosts) {
     if (host.find("://") == std::string::npos) host.insert(0, "http://");
     try {

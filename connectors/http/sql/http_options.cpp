@@ -100,7 +100,7 @@ MessageSide http_payload_of(const TableSpec& table) {
 http::Framing http_framing_of(const TableOptions& options, const MessageSide& payload) {
   const std::string format = options.required("format");
   const bool has_header = options.enabled("http.source.scan.skip-header");
-  if (has_header && format != "csv") options.refuse("http.source.scan.skip-header", "needs the format 'csv'");
+  if (has_header && format != "csv") options.refuse_without("http.source.scan.skip-header", {"format"}, "needs the format 'csv'");
   if (format.ends_with("json")) return {.kind = http::Framing::Kind::Json, .path = options.text("http.response.rows-path").value_or("")};
   if (options.has("http.response.rows-path")) options.refuse("http.response.rows-path", "needs a JSON format");
   if (format != "csv") return {};

@@ -21,7 +21,7 @@ ColumnList named_key_columns(const TableSpec& table) {
     if (found == table.columns.end() || found->metadata) table.options.refuse("key.fields", "names no physical column: '" + name + "'");
     columns.push_back(static_cast<std::uint32_t>(found - table.columns.begin()));
   }
-  if (columns.empty() && table.options.has("key.format")) table.options.refuse("key.format", "needs 'key.fields'");
+  if (columns.empty() && table.options.has("key.format")) table.options.refuse_without("key.format", {"key.fields"}, "needs 'key.fields'");
   return columns;
 }
 
@@ -56,7 +56,7 @@ MessageShape message_shape_of(KafkaTable kind, const TableSpec& table) {
   const ColumnList keys = upserts ? table.primary_key : named_key_columns(table);
   const bool has_all = options.is("value.fields-include", "ALL");
   if (has_all && !options.text("key.fields-prefix").value_or("").empty())
-    options.refuse("key.fields-prefix", "needs 'value.fields-include' = 'EXCEPT_KEY'");
+    options.refuse_without("key.fields-prefix", {"value.fields-include"}, "needs 'value.fields-include' = 'EXCEPT_KEY'");
 
   const std::string format = upserts ? "value.format" : value_format_key(options);
   const ColumnList values = physical_columns(table, has_all ? ColumnList() : keys);

@@ -43,7 +43,7 @@ void choose_start(const TableOptions& options, KafkaReading& reading) {
   if (options.is(kMode, "group-offsets")) {
     if (reading.group.empty())
       throw TableError(
-          {.option = kMode},
+          {.option = kMode, .related = {"properties.group.id"}},
           "reading begins at the offsets of a group unless 'scan.startup.mode' says otherwise; set that or 'properties.group.id'");
     reading.start = KafkaStart::committed();
     reading.uncommitted = static_cast<KafkaUncommitted>(*options.choice(property("auto.offset.reset")));

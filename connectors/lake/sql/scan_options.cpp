@@ -11,9 +11,9 @@ using ChoiceKind = lake::VersionChoice::Kind;
 using ReadStart = lake::ReadOptions::Start;
 using OptionKeys = std::initializer_list<const char*>;
 
-void refuse_given(const TableOptions& options, OptionKeys keys, const std::string& complaint) {
+void refuse_given(const TableOptions& options, OptionKeys keys, const std::string& complaint, const std::vector<std::string>& needed = {}) {
   for (const char* key : keys) {
-    if (options.has(key)) options.refuse(key, complaint);
+    if (options.has(key)) options.refuse_without(key, needed, complaint);
   }
 }
 
@@ -38,10 +38,10 @@ lake::ReadOptions delta_read_options(const TableOptions& options) {
   lake::ReadOptions read;
   if (options.is("mode", "streaming")) {
     refuse_given(options, {"versionAsOf", "timestampAsOf"},
-                 "needs 'mode' = 'batch'; a stream takes 'startingVersion' or 'startingTimestamp'");
+                 "needs 'mode' = 'batch'; a stream takes 'startingVersion' or 'startingTimestamp'", {"mode"});
     read.monitor_interval = Duration(*options.integer("updateCheckIntervalMillis"));
   } else {
-    refuse_given(options, {"startingVersion", "startingTimestamp"}, "needs 'mode' = 'streaming'");
+    refuse_given(options, {"startingVersion", "startingTimestamp"}, "needs 'mode' = 'streaming'", {"mode"});
   }
   const std::string key = at_most_one_of(options, {"versionAsOf", "timestampAsOf", "startingVersion", "startingTimestamp"});
   if (key.starts_with("starting")) read.start = ReadStart::AfterCommit;
@@ -72,12 +72,14 @@ lake::VersionChoice iceberg_choice(const TableOptions& options, const std::strin
 lake::ReadOptions with_starting_strategy(lake::ReadOptions read, const TableOptions& options, const std::string& key) {
   const auto is = [&](std::string_view strategy) { return options.is("starting-strategy", strategy); };
   if (is("INCREMENTAL_FROM_SNAPSHOT_ID")) {
-    if (key != "start-snapshot-id" && key != "start-tag") options.refuse("starting-strategy", "needs 'start-snapshot-id' or 'start-tag'");
+    if (key != "start-snapshot-id" && key != "start-tag")
+      options.refuse_without("starting-strategy", {"start-snapshot-id", "start-tag"}, "needs 'start-snapshot-id' or 'start-tag'");
     read.start = ReadStart::WithCommit;
   } else if (is("INCREMENTAL_FROM_SNAPSHOT_TIMESTAMP")) {
-    if (key != "start-snapshot-timestamp") options.refuse("starting-strategy", "needs 'start-snapshot-timestamp'");
+    if (key != "start-snapshot-timestamp")
+      options.refuse_without("starting-strategy", {"start-snapshot-timestamp"}, "needs 'start-snapshot-timestamp'");
   } else if (!key.empty()) {
-    options.refuse(key, "does not apply to this 'starting-strategy'");
+    options.refuse_without(key, {"starting-strategy"}, "does not apply to this 'starting-strategy'");
   } else if (!is("TABLE_SCAN_THEN_INCREMENTAL")) {
     read.start = is("INCREMENTAL_FROM_LATEST_SNAPSHOT") ? ReadStart::WithCommit : ReadStart::AfterCommit;
     if (is("INCREMENTAL_FROM_EARLIEST_SNAPSHOT")) read.version.kind = ChoiceKind::Earliest;
@@ -110,10 +112,11 @@ lake::ReadOptions iceberg_read_options(const TableOptions& options) {
 void check_changelog_options(LakeFormat format, const TableOptions& options, const lake::ReadOptions& read) {
   constexpr std::uint64_t kMostBufferBytes = std::uint64_t{64} << 30;  // its rows are numbered in 32 bits
   if (!read.reads_commits())
-    options.refuse("scan.changelog",
-                   format == LakeFormat::Delta ? "needs 'mode' = 'streaming'" : "needs 'streaming' = 'true' or a range of snapshots");
+    options.refuse_without(
+        "scan.changelog", {"mode", "streaming"},
+        format == LakeFormat::Delta ? "needs 'mode' = 'streaming'" : "needs 'streaming' = 'true' or a range of snapshots");
   if (read.skips_deletes || read.on_update != lake::ReadOptions::OnUpdate::Fail)
-    options.refuse("scan.changelog", "cannot be combined with an option that skips or ignores changes");
+    options.refuse_without("scan.changelog", {"mode", "streaming"}, "cannot be combined with an option that skips or ignores changes");
   if (options.integer("scan.parallelism") > 1) options.refuse("scan.parallelism", "must be 1 for a changelog, whose rows have an order");
   if (options.bytes("scan.changelog.buffer-size") > kMostBufferBytes) options.refuse("scan.changelog.buffer-size", "must be at most 64 GB");
 }

@@ -24,7 +24,8 @@ MySqlStart specific_offset(const TableOptions& options) {
   if (!mysql::binlog::GtidSet::parse(start.gtids))
     options.refuse(prefix + "gtid-set", "must be like @@gtid_executed in MySQL, or like @@gtid_binlog_pos in MariaDB");
   if (start.gtids.empty() && (start.file.empty() || !options.has(prefix + "pos")))
-    options.refuse("scan.startup.mode", "needs '" + prefix + "gtid-set', or both '" + prefix + "file' and '" + prefix + "pos'");
+    options.refuse_without("scan.startup.mode", {prefix + "gtid-set", prefix + "file", prefix + "pos"},
+                           "needs '" + prefix + "gtid-set', or both '" + prefix + "file' and '" + prefix + "pos'");
   return start;
 }
 

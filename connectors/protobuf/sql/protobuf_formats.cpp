@@ -20,7 +20,8 @@ CodecFormat plain_protobuf_format(const TableOptions& options) {
   const PlainProtobufOptions given{options.required("message-class-name"), options.text("schema").value_or(""),
                                    options.text("schema-file").value_or(""), options.list("import-paths"), unset_fields_of(options)};
   if (given.schema.empty() && given.schema_file.empty())
-    options.refuse("message-class-name", "needs 'schema-file' or 'schema' of the format too, since Weir does not load Java classes");
+    options.refuse_without("message-class-name", {"schema-file", "schema"},
+                           "needs 'schema-file' or 'schema' of the format too, since Weir does not load Java classes");
   if (!given.schema.empty() && !given.schema_file.empty()) options.refuse("schema", "cannot be set together with 'schema-file'");
 
   const FixedSchema schema = plain_protobuf_schema(given);

@@ -10,7 +10,7 @@ QueueServer queue_server_of(const TableOptions& options, std::optional<std::int6
                      .password = options.secret("password"),
                      .tls = options.enabled("tls"),
                      .authorities = options.text("tls.authorities").value_or("")};
-  if (!server.tls && options.has("tls.authorities")) options.refuse("tls.authorities", "needs 'tls' = 'true'");
+  if (!server.tls && options.has("tls.authorities")) options.refuse_without("tls.authorities", {"tls"}, "needs 'tls' = 'true'");
   const std::string host = options.required("host");
   const bool is_ipv6 = host.find(':') != host.rfind(':') && !host.starts_with('[');
   const std::int64_t port = server.tls && tls_port && !options.has("port") ? *tls_port : *options.integer("port");

@@ -38,7 +38,7 @@ MessageSide redis_value_of(const TableSpec& table, const ColumnList& columns) {
 
 /// Empty where the columns are the entry's fields.
 std::string entry_field_of(const TableOptions& options) {
-  if (options.has("field") && !options.has("format")) options.refuse("field", "needs 'format'");
+  if (options.has("field") && !options.has("format")) options.refuse_without("field", {"format"}, "needs 'format'");
   if (options.text("field") == "") options.refuse("field", "must not be empty");
   return options.has("format") ? options.required("field") : "";
 }
@@ -103,7 +103,8 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
     if (field.type.is_nested()) throw TableError({.column = field.name}, "a key in Redis cannot hold " + to_text(field.type.or_null()));
   }
   const bool has_all = options.is("value.fields-include", "ALL");
-  if (!has_all && !options.has("format")) options.refuse("value.fields-include", "needs 'format'; a hash has all columns");
+  if (!has_all && !options.has("format"))
+    options.refuse_without("value.fields-include", {"format"}, "needs 'format'; a hash has all columns");
   RedisKeyTable keys{table, redis_database_of(options), options.required("prefix"),
                      redis_value_of(table, physical_columns(table, has_all ? ColumnList() : table.primary_key))};
   if (keys.value.facts.changes != RowChanges::Appends) options.refuse("format", "must not be a changelog format");

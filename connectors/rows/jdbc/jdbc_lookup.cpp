@@ -25,7 +25,10 @@ LookupCache cache_of(const TableOptions& options) {
   }
   const TableOptions partial = options.under("lookup.partial-cache.");
   if (!partial.has("max-rows") && !partial.has("expire-after-write") && !partial.has("expire-after-access"))
-    options.refuse("lookup.cache", "needs 'lookup.partial-cache.max-rows', '.expire-after-write' or '.expire-after-access'");
+    options.refuse_without(
+        "lookup.cache",
+        {"lookup.partial-cache.max-rows", "lookup.partial-cache.expire-after-write", "lookup.partial-cache.expire-after-access"},
+        "needs 'lookup.partial-cache.max-rows', '.expire-after-write' or '.expire-after-access'");
   return {static_cast<std::size_t>(partial.integer("max-rows").value_or(kAny)),
           std::min(partial.duration("expire-after-write").value_or(Duration::max()),
                    partial.duration("expire-after-access").value_or(Duration::max())),

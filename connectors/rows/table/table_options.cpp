@@ -280,9 +280,20 @@ void TableOptions::refuse_unsupported(std::string_view key, const std::string& w
   refuse(key, "is not supported" + (when.empty() ? "" : " " + when), ErrorDetails{.hint = hint});
 }
 
+std::string TableOptions::written_key(std::string_view key) const {
+  const std::string whole = prefix_ + std::string(key);
+  const auto older = older_keys_.find(whole);
+  return older != older_keys_.end() ? older->second : whole;
+}
+
+void TableOptions::refuse_without(std::string_view key, std::vector<std::string> needed, const std::string& complaint) const {
+  const std::string written = written_key(key);
+  for (std::string& other : needed) other = written_key(other);
+  throw TableError({.option = written, .related = std::move(needed)}, "option '" + written + "' " + complaint);
+}
+
 void TableOptions::refuse(std::string_view key, const std::string& complaint, const SharedErrorDetails& details) const {
-  std::string written = prefix_ + std::string(key);
-  if (const auto older = older_keys_.find(written); older != older_keys_.end()) written = older->second;
+  const std::string written = written_key(key);
   throw TableError({.option = written}, "option '" + written + "' " + complaint, details);
 }
 

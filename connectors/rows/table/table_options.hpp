@@ -21,10 +21,11 @@ namespace weir::rows {
 /// A table is defined in a way that cannot run. The message does not name the table: whoever catches it knows where that was written.
 class TableError : public PermanentFailure {
  public:
-  /// What is at fault; both are empty if it is the whole.
+  /// What is at fault; all are empty if it is the whole.
   struct About {
     std::string option = {};  // its key, as it was written
     std::string column = {};
+    std::vector<std::string> related = {};  // the keys of other options whose absence can cause the error
   };
 
   explicit TableError(const std::string& message) : PermanentFailure(message) {}
@@ -121,11 +122,14 @@ class TableOptions {
 
   /// Throws "option 'KEY' " followed by the complaint.
   [[noreturn]] void refuse(std::string_view key, const std::string& complaint, const SharedErrorDetails& details = {}) const;
+  /// The same for an option that lacks one of the `needed` options, or a certain value of it.
+  [[noreturn]] void refuse_without(std::string_view key, std::vector<std::string> needed, const std::string& complaint) const;
   /// The same for an option that Weir does not support, or does not support `when`, such as "for files".
   [[noreturn]] void refuse_unsupported(std::string_view key, const std::string& when = {}) const;
 
  private:
   const OptionRule& declared(std::string_view key) const;
+  std::string written_key(std::string_view key) const;
 
   Values values_;
   std::shared_ptr<const OptionRules> rules_;       // owned by all copies

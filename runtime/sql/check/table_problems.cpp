@@ -53,10 +53,9 @@ class TableProbe {
   /// Once the table has been changed, an error counts only if it is about another part of what the user wrote.
   bool is_consequence(const rows::TableError& error) const {
     if (errors_.empty()) return false;
-    const std::string_view message = error.what();
     const auto is_involved = [&](const std::string& key) {
       if (!error.about.column.empty() && selects_format(key)) return true;  // types and metadata depend on the format
-      return key == error.about.option || message.find("'" + key + "'") != std::string_view::npos;
+      return key == error.about.option || std::ranges::count(error.about.related, key) > 0;
     };
     return (error.about.column.empty() && !values_.contains(error.about.option)) || std::ranges::any_of(removed_, is_involved);
   }
