@@ -32,7 +32,7 @@ std::optional<ErrorDetails> details_if_any(const SharedErrorDetails& details) {
 }
 
 ErrorDetails system_error_details(int number, const std::string& path) {
-  ErrorDetails details{.path = path};
+  ErrorDetails details{.path = path, .error_number = number};
   if (number == ENOSPC || number == EDQUOT || number == EFBIG) details.code = error_codes::kDiskFull.name;
   if (number == ENOMEM) details.code = error_codes::kOutOfMemory.name;
   return details;

@@ -5,6 +5,7 @@
 // record/error_records.hpp makes them records, for messages and stored state.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,6 +32,7 @@ struct ErrorDetails {
   std::string subject = {};  // the view, node, option or other object that the code refers to
   std::string hint = {};     // advice in addition to the message
   std::vector<ErrorTerm> terms = {};
+  std::optional<std::int32_t> error_number = {};  // the errno of a failed system call
   bool operator==(const ErrorDetails&) const;
 };
 

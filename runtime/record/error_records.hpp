@@ -7,6 +7,6 @@
 namespace weir {
 
 WEIR_LAZY_RECORD(ErrorTerm, text, sql, consent, subject);
-WEIR_LAZY_RECORD(ErrorDetails, code, sqlstate, operator_name, path, subject, hint, terms);
+WEIR_LAZY_RECORD(ErrorDetails, code, sqlstate, operator_name, path, subject, hint, terms, error_number);
 
 }  // namespace weir

@@ -15,6 +15,7 @@
 #include <string>
 #include <utility>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
 
@@ -99,16 +100,15 @@ class RestartPolicy {
   bool recurs(const TaskFailure& failure, ProcessingTime now) const {
     if (!last_ || failure.operator_name != last_->operator_name) return false;
     if (!failure.position.empty() && failure.position == last_->position) return true;
-    return without_hidden_files(failure.message) == without_hidden_files(last_->message) && now - last_time_ < options_.forget_after;
+    const bool is_same = failure.message == last_->message || is_same_temporary_file_error(*failure.details, *last_->details);
+    return is_same && now - last_time_ < options_.forget_after;
   }
 
-  /// Removes the names of hidden files from the paths in a message. Sinks write to such files, and each attempt gives them new names.
-  static std::string without_hidden_files(std::string message) {
-    for (std::size_t at = message.find("/."); at != std::string::npos; at = message.find("/.", at + 1)) {
-      const std::size_t end = std::min(message.find_first_of("/: ", at + 1), message.size());
-      if (message[end] != '/') message.erase(at + 1, end - at - 1);
-    }
-    return message;
+  /// Sinks write to hidden files, and each attempt gives them new names. Only the directory and the errno are therefore compared.
+  static bool is_same_temporary_file_error(const ErrorDetails& one, const ErrorDetails& other) {
+    const std::size_t name = one.path.rfind('/') + 1;
+    return one.error_number && one.error_number == other.error_number && one.path[name] == '.' && other.path.rfind('/') + 1 == name &&
+           other.path.starts_with(one.path.substr(0, name + 1));
   }
 
   RestartOptions options_;

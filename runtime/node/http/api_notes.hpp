@@ -20,6 +20,7 @@ constexpr ApiNote kApiNotes[] = {
     {"ErrorDetails", "the fields of an error for programs; a field is empty if it is unknown or does not apply"},
     {"ErrorDetails.code", "the stable name of the kind of error, such as disk_full"},
     {"ErrorDetails.subject", "the object that the code refers to"},
+    {"ErrorDetails.error_number", "the errno of a failed system call"},
     {"ErrorDetails.hint", "advice in addition to the message"},
     {"ErrorTerm", "a phrase of the message that names an option, and its equivalent in SQL"},
     {"ErrorInfo.retry", "true if nothing was done and the same request may succeed soon"},

@@ -11,7 +11,7 @@ namespace weir {
 inline constexpr ErrorCode kInvalidBundle{"invalid_bundle"};  // subject: the message after the file's name
 inline constexpr ErrorCode kStateRefused{"state_refused"};    // subject: the message without the program's label
 
-/// Returns an indented JSON object with the message and the details, except for their terms.
+/// Returns an indented JSON object with the message and the details, except for their terms and errno.
 std::string error_report_of(const Error& error);
 
 /// Returns nothing if the text is not such an object.

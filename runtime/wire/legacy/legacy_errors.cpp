@@ -1,5 +1,7 @@
 #include <weir/wire/legacy_errors.hpp>
 
+#include <cerrno>
+#include <cstring>
 #include <span>
 
 #include <weir/base/error_codes.hpp>
@@ -53,13 +55,21 @@ std::string legacy_field(std::string_view message, std::string_view before, std:
   return end == std::string_view::npos ? "" : std::string(message.substr(0, end));
 }
 
+std::optional<std::int32_t> legacy_error_number(std::string_view message) {
+  for (int number = 1; number <= EHWPOISON; ++number) {
+    if (message.ends_with(std::string(": ") + std::strerror(number))) return number;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 ErrorDetails legacy_failure_details(std::string_view message) {
   ErrorDetails details{.code = legacy_meaning(std::string(message), kLegacyFailureCodes)};
   details.operator_name = legacy_field(message, "operator '", error_codes::kHang == details.code ? "' was blocked" : "' failed");
   const std::string path = legacy_field(message, " /", ": ");
-  if (error_codes::kDiskFull == details.code && !path.empty()) details.path = "/" + path;
+  details.error_number = legacy_error_number(message);
+  if ((details.error_number || error_codes::kDiskFull == details.code) && !path.empty()) details.path = "/" + path;
   return details;
 }
 

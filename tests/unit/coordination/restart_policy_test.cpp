@@ -1,6 +1,8 @@
 // Which failures are worth another try.
 #include <doctest/doctest.h>
 
+#include <cerrno>
+
 #include <weir/coordination/restart_policy.hpp>
 
 using namespace weir;
@@ -53,10 +55,17 @@ TEST_CASE("a failure at the same position of another operator is another failure
 
 TEST_CASE("failures are the same if they differ only in the name of a temporary file") {
   RestartPolicy policy(RestartOptions{.attempts = 2});
-  CHECK(policy.failed({"write", "in:17", "cannot write /.a/.part-0.1.inprogress: File too large"}, {0}).restart);
-  CHECK(policy.failed({"write", "in:18", "cannot write /.b/.part-0.2.inprogress: File too large"}, {0}).restart);
-  CHECK(policy.failed({"write", "in:19", "cannot write /.b/.part-0.3.inprogress: Input/output error"}, {0}).restart);
-  CHECK(!policy.failed({"write", "in:20", "cannot write /.b/.part-1.10.inprogress: Input/output error"}, {0}).restart);
+  const auto restarts = [&](const std::string& path, int number) {
+    return policy.failed({"write", "", "cannot write " + path, TaskFailure::Remedy::Restart, system_error_details(number, path)}, {0})
+        .restart;
+  };
+  CHECK(restarts("/.a/.part-0.1.inprogress", EFBIG));
+  CHECK(restarts("/.b/.part-0.2.inprogress", EFBIG));
+  CHECK(restarts("/.b/part-0", EIO));
+  CHECK(restarts("/.b/part-1", EIO));
+  CHECK(restarts("/.b/.part-0.3.inprogress", EFBIG));
+  CHECK(restarts("/.b/.my part-0.4.inprogress", EIO));
+  CHECK(!restarts("/.b/.my part-1.10.inprogress", EIO));
 }
 
 TEST_CASE("the same message long after is a new failure") {
