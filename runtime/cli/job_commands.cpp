@@ -19,6 +19,7 @@
 #include <weir/node/operator_report.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/node/worker_log.hpp>
+#include <weir/wire/legacy_health.hpp>
 
 namespace weir::cli {
 namespace {
@@ -30,7 +31,7 @@ std::string job_message(const api::JobInfo& job) {
   if (!job.health || job.health->level == "ended" || job.health->cause == "failed") return job.message;
   const std::string& sentence = job.health->sentence;
   if (!job.message.empty() && (job.health->level == "ok" || job.health->cause == "server_away")) return job.message;
-  return sentence.find(job.message) != std::string::npos ? sentence : job.message + "; " + sentence;
+  return job.message.empty() || wire::legacy::is_message_in_sentence(*job.health, job.message) ? sentence : job.message + "; " + sentence;
 }
 
 void list_jobs(const Invocation& invocation) {

@@ -16,7 +16,7 @@ declare namespace Api {
   }
   interface Health {
     level: string; cause?: string; sentence: string; since_ms?: number; facts: string[]; advice?: string;
-    vertex?: number; operator_name?: string; task?: number; node?: string; mark?: string; headroom?: number;
+    vertex?: number; operator_name?: string; task?: number; node?: string; mark?: string; headroom?: number; message_in?: string;
   }
   interface TimeShares { busy: number; cpu_wait: number; backpressured: number; disk: number; external: number; idle: number }
   interface Lag { records?: number; seconds?: number; catch_up_s?: number }

@@ -13,9 +13,11 @@ constexpr std::size_t kTrendPoints = 60;
 constexpr Duration kTrendInterval{10'000};
 
 api::EventInfo event_of_change(const EndedChange& change) {
-  if (!change.undone.empty()) return {change.ended_ms, "change", change.what + ": undone, since " + change.undone};
-  if (change.kind == ChangeKind::Upgrade) return {change.ended_ms, "deploy", change.what};
-  return {change.ended_ms, change.kind == ChangeKind::Rescale ? "rescale" : "change", change.what};
+  api::EventInfo event{.at_ms = change.ended_ms, .kind = "change", .text = change.what, .public_text = change.public_what};
+  if (!change.undone.empty()) event.text += ": undone, since " + change.undone;
+  else if (change.kind == ChangeKind::Upgrade) event.kind = "deploy";
+  else if (change.kind == ChangeKind::Rescale) event.kind = "rescale";
+  return event;
 }
 
 CheckpointSight checkpoint_sight(const JobRecord& record, const LiveJob* live, const JobWhereabouts& where, Moment now) {
@@ -152,7 +154,7 @@ api::HealthInfo health_of_ended(const JobRecord& record) {
                    .status = status_of(record, nullptr),
                    .message = record.outcome->message,
                    .details = record.outcome->details});
-  return monitor.health();
+  return monitor.health_beside(record.outcome->message);
 }
 
 }  // namespace weir

@@ -92,6 +92,7 @@ struct PlanStep {
   std::string author = {};              // the name of the request's token; empty without one, and for Weir's own changes
   std::optional<std::string> links = {};
   std::optional<BackfillStep> backfill = {};
+  std::string public_what = {};  // the change's description up to the first value of an option; empty if it has none
 
   /// Whether the job's pipeline is built anew, so that no task stays.
   bool is_upgrade() const { return !bundle.empty() || options_are_read == Read::Anew; }
@@ -142,6 +143,7 @@ struct EndedChange {
   std::vector<api::Note> details = {};
   std::string author = {};
   ChangeKind kind = ChangeKind::Other;
+  std::string public_what = {};  // as in PlanStep
 
   friend bool operator==(const EndedChange&, const EndedChange&) = default;
 };

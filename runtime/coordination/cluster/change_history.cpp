@@ -31,6 +31,7 @@ ChangeKind kind_of_change(const PlanStep& step) {
 void remember_ended(JobRecord& job, PendingChange change, EndedChange ended) {
   ended.id = change.id;
   ended.what = std::move(change.what);
+  ended.public_what = std::move(change.step.public_what);
   ended.asked_ms = change.asked_ms;
   ended.token = std::move(change.token);
   ended.stages = std::move(change.stages);

@@ -74,7 +74,8 @@ void find_failing_uploads(const UploadStatus& upload, std::int64_t now_ms, Findi
        .facts = {"checkpoints are uploaded to " + upload.directory,
                  holds_sinks ? "sinks publish nothing until an upload succeeds" : "sources acknowledge no input until an upload succeeds"},
        .began_ms = upload.behind_since_ms,
-       .linger = 3s});
+       .linger = 3s,
+       .quoted = {"cannot upload checkpoints: " + upload.error}});
 }
 
 void find_full_disks(const JobObservation& job, const std::set<std::string>& refusing, Findings& findings) {

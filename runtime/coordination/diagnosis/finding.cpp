@@ -35,6 +35,11 @@ void Place::put_into(api::HealthInfo& health) const {
   if (!mark.empty()) health.mark = mark;
 }
 
+std::string QuotedMessages::place_of(const std::string& message) const {
+  if (phrase::line(message) != message) return "none";  // a quotation would be abridged
+  return message == in_sentence ? "sentence" : std::ranges::count(in_facts, message) > 0 ? "facts" : "none";
+}
+
 api::HealthInfo Finding::shown() const {
   api::HealthInfo health{std::string(word_of(level)), std::string(word_of(cause)), sentence, began_ms, facts};
   if (!advice.empty()) health.advice = advice;

@@ -63,6 +63,15 @@ struct Place {
   void put_into(api::HealthInfo& health) const;
 };
 
+/// The messages that a diagnosis repeats, so that clients need not show them twice.
+struct QuotedMessages {
+  std::string in_sentence = {};
+  std::vector<std::string> in_facts = {};
+
+  /// Returns the value of api::HealthInfo::message_in.
+  std::string place_of(const std::string& message) const;
+};
+
 struct Finding {
   Cause cause = Cause::Failed;
   Level level = Level::Slow;
@@ -75,6 +84,7 @@ struct Finding {
   Duration linger{10'000};                    // how long it is still shown after it was last seen
   std::string against_scaling = {};           // why more tasks cannot help; empty if they may
   bool of_node = false;                       // true for a node problem that the job survives
+  QuotedMessages quoted = {};
 
   api::HealthInfo shown() const;
 };

@@ -80,19 +80,23 @@ api::HealthInfo GoodHealth::observe(const JobPicture& picture, const Bottleneck*
   api::HealthInfo health{.level = "ok"};
   const std::string rate = phrase::count(read_per_s, "record") + " a second";
   if (add_steering(picture, health.facts)) {
+    health.activity = "paused";
     health.sentence = "paused: no source reads until it is resumed";
   } else if (pace != nullptr) {
     const Place& place = explanation->finding.place;
+    health.activity = "full_speed";
     health.sentence = at_full_speed(*pace, place, rate);
     if (!explanation->reason.empty()) health.facts.insert(health.facts.begin(), explanation->reason);
     Place{.vertex = place.vertex, .operator_name = place.operator_name, .mark = "sets the pace"}.put_into(health);
   } else if (!record_ms_ || now_ms - *record_ms_ >= kIdleAfterMs) {
+    health.activity = "idle";
     health.sentence = "idle: no record for " + phrase::rough_time(seconds_of(now_ms - record_ms_.value_or(*began_ms_)));
   } else {
     health.headroom = 1 / std::clamp(peak_, 1 / kMostHeadroom, 1.0);
     const std::string room = *health.headroom >= 10    ? "room for over 10 times as many"
                              : *health.headroom >= 1.2 ? "room for " + phrase::number(*health.headroom) + " times as many"
                                                        : "little room for more";
+    health.activity = "keeping_up";
     health.sentence = (limited ? "keeping up with its rate limit: " : "keeping up: ") + rate + ", with " + room;
   }
   add_bad_fields(picture, health.facts);

@@ -47,6 +47,7 @@ void name_root_cause(Finding& finding, const Error& failure, const std::string& 
     return;
   }
   finding.facts.push_back(phrase::line(failure.message));
+  finding.quoted.in_facts.push_back(std::exchange(finding.quoted.in_sentence, {}));
 }
 
 /// Returns the location of the operator that has failed.
@@ -79,6 +80,7 @@ std::optional<Finding> restarts_of(const JobObservation& job, const JobPast& pas
                   "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time."};
   const Error failure{last.text, last.details.value_or(ErrorDetails())};
   finding.place = place_of_failure(job, failure);
+  finding.quoted.in_sentence = last.text;
   name_root_cause(finding, failure, effect);
   const bool is_down = job.status != "running" && job.status != "stopping" && !job.changing && age_ms <= 2 * kNoticeLossMs;
   const bool will_recur = finding.cause != Cause::Restarts && age_ms <= kWarnForMs;
@@ -106,6 +108,7 @@ std::optional<Finding> lost_node_of(const JobObservation& job, const JobPast& pa
     finding.level = Level::Stuck;
     finding.sentence += job.status == "waiting" ? "the job waits for slots" : "the job restarts from its last checkpoint";
     if (!job.message.empty()) finding.facts.push_back(phrase::line(job.message));
+    finding.quoted.in_facts = {job.message};
   } else if (behind_since) {
     const api::LagInfo lag = past.lag.value_or(api::LagInfo());
     finding.level = Level::Slow;
@@ -175,6 +178,7 @@ Finding failure_of(const JobObservation& job, const Error& why) {
   Finding finding{Cause::Failed, Level::Failed, why.message.empty() ? "failed" : "failed: " + phrase::line(why.message),
                   "Fix the code, its input or its options. 'weir upgrade' then resumes from the job's last checkpoint."};
   finding.place = place_of_failure(job, why);
+  finding.quoted.in_sentence = job.message;
   name_root_cause(finding, why, "failed");
   finding.hold = finding.linger = 0s;
   return finding;
@@ -191,7 +195,9 @@ void find_outages(const JobObservation& job, const JobPast& past, Findings& find
                       .advice = "Add a node, stop another job, or lower this one's parallelism.",
                       .facts = has_summary ? std::vector{phrase::line(job.message)} : std::vector<std::string>(),
                       .hold = 2s,
-                      .linger = 0s});
+                      .linger = 0s,
+                      .quoted = has_summary && job.details->subject != job.message ? QuotedMessages{.in_facts = {job.message}}
+                                                                                   : QuotedMessages{job.message}});
 }
 
 void find_silences(const JobObservation& job, const TaskSpans& spans, Findings& findings) {

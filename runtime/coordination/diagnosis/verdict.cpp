@@ -14,11 +14,9 @@ constexpr std::uint32_t kMostDoublings = 2;
 constexpr std::int64_t kRewordMs = 5000;
 constexpr std::size_t kMostFacts = 8;
 
-std::string_view first_word(std::string_view sentence) { return sentence.substr(0, sentence.find(' ')); }
-
 }  // namespace
 
-void Verdict::observe(std::int64_t now_ms, Findings findings, const std::optional<api::HealthInfo>& otherwise) {
+void Verdict::observe(std::int64_t now_ms, Findings findings, const std::optional<api::HealthInfo>& otherwise, const std::string& quoted) {
   std::erase_if(tracks_, [&](const auto& entry) { return std::abs(now_ms - entry.second.seen_ms) > kRememberMs; });
   std::map<Cause, Findings> by_cause;
   for (Finding& finding : findings) by_cause[finding.cause].push_back(std::move(finding));
@@ -27,21 +25,26 @@ void Verdict::observe(std::int64_t now_ms, Findings findings, const std::optiona
   const std::vector<const Track*> tracks = shown(now_ms);
   against_scaling_ = tracks.empty() ? "" : tracks.front()->finding.against_scaling;
   if (tracks.empty()) {
-    if (otherwise) say(now_ms, *otherwise);
-    else if (health_.cause) say(now_ms, {.sentence = "waiting for metrics"});
+    if (otherwise) say(now_ms, *otherwise, {quoted});
+    else if (health_.cause) say(now_ms, {.sentence = "waiting for metrics"}, {});
     return;
   }
   api::HealthInfo health = tracks.front()->finding.shown();
   health.since_ms = tracks.front()->began_ms;
   std::vector<std::string> others;
+  QuotedMessages repeated = tracks.front()->finding.quoted;
   for (const Track* track : tracks) {
     if (now_ms - track->seen_ms > kGapMs) continue;
-    if (track != tracks.front()) others.push_back(track->finding.sentence);
+    if (track != tracks.front()) {
+      others.push_back(track->finding.sentence);
+      repeated.in_facts.push_back(track->finding.quoted.in_sentence);
+    }
     others.insert(others.end(), track->elsewhere.begin(), track->elsewhere.end());
   }
   health.facts.insert(health.facts.begin(), others.begin(), others.end());
+  if (health.facts.size() > kMostFacts) repeated.in_facts.clear();  // a quotation may be among the omitted facts
   health.facts.resize(std::min(health.facts.size(), kMostFacts));
-  say(now_ms, std::move(health));
+  say(now_ms, std::move(health), std::move(repeated));
 }
 
 void Verdict::see(std::int64_t now_ms, Findings of_one_cause) {
@@ -84,13 +87,14 @@ std::vector<const Verdict::Track*> Verdict::shown(std::int64_t now_ms) {
   return tracks;
 }
 
-void Verdict::say(std::int64_t now_ms, api::HealthInfo health) {
+void Verdict::say(std::int64_t now_ms, api::HealthInfo health, QuotedMessages quoted) {
   const auto gist = [](const api::HealthInfo& one) {
-    return std::tuple(std::string_view(one.level), one.cause, one.vertex, one.node, first_word(one.sentence));
+    return std::tuple(std::string_view(one.level), one.cause, one.vertex, one.node, one.activity);
   };
   const bool measures = health.level != "unknown" && health.level != "ended" && health.level != "failed";
   if (measures && gist(health) == gist(health_) && std::abs(now_ms - worded_ms_) < kRewordMs) return;
   health_ = std::move(health);
+  quoted_ = std::move(quoted);
   worded_ms_ = now_ms;
 }
 

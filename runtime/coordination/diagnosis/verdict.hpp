@@ -15,8 +15,8 @@ namespace weir::diagnosis {
 class Verdict {
  public:
   /// `otherwise` is the health to report if no cause is shown; if it is absent, the previous health remains. Among findings with the same
-  /// cause, the first must be the most severe.
-  void observe(std::int64_t now_ms, Findings findings, const std::optional<api::HealthInfo>& otherwise);
+  /// cause, the first must be the most severe. `quoted` is the message that the sentence of `otherwise` repeats.
+  void observe(std::int64_t now_ms, Findings findings, const std::optional<api::HealthInfo>& otherwise, const std::string& quoted = {});
   /// Clears the shown causes after a plan change or the end of the job. A cause that is detected again keeps its start time.
   void withdraw();
   /// Excludes a period without observations from the timing of all causes.
@@ -25,6 +25,7 @@ class Verdict {
   void inherit(Cause cause, std::int64_t since_ms, std::int64_t at_ms);
 
   const api::HealthInfo& health() const { return health_; }
+  const QuotedMessages& quoted() const { return quoted_; }
   /// Returns why more tasks cannot help with the cause in the sentence, or "".
   const std::string& against_scaling() const { return against_scaling_; }
 
@@ -44,10 +45,11 @@ class Verdict {
   void see(std::int64_t now_ms, Findings of_one_cause);
   /// Returns the tracks to show, the most severe first.
   std::vector<const Track*> shown(std::int64_t now_ms);
-  void say(std::int64_t now_ms, api::HealthInfo health);
+  void say(std::int64_t now_ms, api::HealthInfo health, QuotedMessages quoted);
 
   std::map<Cause, Track> tracks_;
   api::HealthInfo health_{.sentence = "no metrics yet"};
+  QuotedMessages quoted_;  // by health_
   std::int64_t worded_ms_ = 0;
   std::string against_scaling_;
 };

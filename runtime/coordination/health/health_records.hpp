@@ -27,10 +27,13 @@ struct HealthInfo {
   std::optional<std::string> node = {};    // its name
   std::optional<std::string> mark = {};    // a label for the vertex: "bottleneck", "holds the watermark"
   std::optional<double> headroom = {};     // of a healthy job: how many times its load it could take
+  std::optional<std::string> activity = {};    // of a healthy job: paused, idle, full_speed, keeping_up
+  std::optional<std::string> message_in = {};  // where this repeats the job's message, if it has one: sentence, facts, none
 
   friend bool operator==(const HealthInfo&, const HealthInfo&) = default;
 };
-WEIR_LAZY_RECORD(HealthInfo, level, cause, sentence, since_ms, facts, advice, vertex, operator_name, task, node, mark, headroom);
+WEIR_LAZY_RECORD(HealthInfo, level, cause, sentence, since_ms, facts, advice, vertex, operator_name, task, node, mark, headroom, activity,
+                 message_in);
 
 /// How a task spends its time. The shares add up to 1.
 struct TimeShares {
@@ -171,10 +174,11 @@ struct EventInfo {
   std::string text;
   std::optional<std::string> node = {};      // for the kind "node": the node that was lost
   std::optional<ErrorDetails> details = {};  // for the kind "restart": those of the failure
+  std::optional<std::string> public_text = {};  // for users who do not own the job; empty: the same as `text`; absent before 0.22
 
   friend bool operator==(const EventInfo&, const EventInfo&) = default;
 };
-WEIR_LAZY_RECORD(EventInfo, at_ms, kind, text, node, details);
+WEIR_LAZY_RECORD(EventInfo, at_ms, kind, text, node, details, public_text);
 
 /// Point i of a series is the step that ends at from_ms + i * step_ms; null is a gap.
 ///

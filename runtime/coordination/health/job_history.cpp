@@ -37,7 +37,11 @@ void JobHistory::add(const HistoryStep& step) {
 
 void JobHistory::add(const api::EventInfo& event) {
   const auto [first, end] = std::ranges::equal_range(events_, event.at_ms, {}, &api::EventInfo::at_ms);
-  if (std::find(first, end, event) != end) return;
+  // A copy that has passed through an older node lacks the other fields.
+  const auto is_same = [&](const api::EventInfo& one) {
+    return one.kind == event.kind && one.text == event.text && one.node == event.node;
+  };
+  if (std::any_of(first, end, is_same)) return;
   events_.insert(end, event);
   if (events_.size() > kMostEvents) events_.pop_front();
 }

@@ -79,6 +79,7 @@ struct JobMonitor::Parts {
 
   void note(api::EventInfo event) {
     event.text = phrase::line(event.text, diagnosis::kMostEventCharacters);
+    event.public_text = phrase::line(event.public_text.value_or(""), diagnosis::kMostEventCharacters);
     if (event.kind == "restart") {
       const Error failure = rules.explained({event.text, event.details.value_or(ErrorDetails())});
       event.text = failure.message;
@@ -158,7 +159,7 @@ void JobMonitor::observe(const JobObservation& job) {
   if (!diagnosis::is_over(job.status))
     diagnosis::find_outages(job, {parts.history.events(), parts.behind_ms, parts.flow.rates.lag, parts.had_bottleneck}, findings);
   for (diagnosis::Finding& finding : findings) finding.facts.insert(finding.facts.end(), parts.on_disk.begin(), parts.on_disk.end());
-  parts.verdict.observe(job.now_ms, std::move(findings), otherwise);
+  parts.verdict.observe(job.now_ms, std::move(findings), otherwise, runs || diagnosis::is_over(job.status) ? "" : job.message);
   parts.note_health(job.now_ms);
   parts.make_step(job);
 }
@@ -166,6 +167,12 @@ void JobMonitor::observe(const JobObservation& job) {
 void JobMonitor::note(api::EventInfo event) { parts_->note(std::move(event)); }
 
 const api::HealthInfo& JobMonitor::health() const { return parts_->verdict.health(); }
+
+api::HealthInfo JobMonitor::health_beside(const std::string& message) const {
+  api::HealthInfo info = health();
+  if (!message.empty()) info.message_in = parts_->verdict.quoted().place_of(message);
+  return info;
+}
 
 api::JobRates JobMonitor::rates() const { return parts_->flow.rates; }
 

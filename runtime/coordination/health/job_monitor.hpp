@@ -32,6 +32,8 @@ class JobMonitor {
   void note(api::EventInfo event);
 
   const api::HealthInfo& health() const;
+  /// The same with `message_in`, for a client that also shows this message of the job.
+  api::HealthInfo health_beside(const std::string& message) const;
   api::JobRates rates() const;
   api::FlowInfo flow() const;
   api::TaskFlow task(std::uint32_t task) const;

@@ -7,7 +7,7 @@ const LEVELS = { failed: ['bad', 'Failed'], stuck: ['bad', 'Stuck'], slow: ['slo
 
 /** @param {Api.Job} job @returns {Api.Health} */
 export const health_of = (job) => job.health ?? { level: job.status === 'failed' ? 'failed' : 'unknown',
-  sentence: job.message || job.status, facts: [] };
+  sentence: job.message || job.status, facts: [], message_in: 'sentence' };
 
 /** "2 of 9 jobs need attention". @param {number} wrong @param {number} all @param {string} noun */
 export const attention = (wrong, all, noun) =>

@@ -41,7 +41,7 @@ function key_metrics(job, now) {
 /** @param {Api.Job} job @param {Api.Flow} plan @param {number} now */
 function header(job, plan, now) {
   const health = health_of(job), { live_savepoint: live, message } = job;
-  const facts = [...health.facts, !health.sentence.includes(message) && !health.facts.some((fact) => fact.includes(message)) && message,
+  const facts = [...health.facts, (health.message_in ?? 'none') === 'none' && message,
     job.savepoint && `savepoint: ${job.savepoint}`, live && `savepoint ${live.directory}: ${live.message || live.status}`,
   ].filter(Boolean).map(String);
   const has_views = !job.ended_ms && plan.vertices.some(({ operators }) => operators.some(({ name }) => name.startsWith('view/')));

@@ -6,6 +6,7 @@
 #include <weir/node/admin_api.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/node/route_table.hpp>
+#include <weir/wire/legacy_health.hpp>
 
 namespace weir {
 namespace {
@@ -107,9 +108,7 @@ HttpAnswer redacted_answer(HttpAnswer answer, const HttpCall& call, const RouteM
   }
   if (!is_route_among(found, " getHistory ") || !deny_job(call, found.id, cluster)) return answer;
   auto history = answered_record<api::HistoryInfo>(answer);
-  for (api::EventInfo& event : history.events) {
-    if (const std::size_t value = event.text.find('='); value != std::string::npos) event.text.replace(value + 1, std::string::npos, "…");
-  }
+  for (api::EventInfo& event : history.events) event.text = wire::legacy::public_text_of(event);
   return http_json(history);
 }
 

@@ -87,6 +87,12 @@ class ChangeBuilder {
  private:
   PlanStep& step() { return command_.step; }
   void say(const std::string& what) { command_.what += (command_.what.empty() ? "" : ", ") + what; }
+  /// Only the job's owner may see the value.
+  void say_value(const std::string& name, const std::string& value) {
+    say(name + "=");
+    if (step().public_what.empty()) step().public_what = command_.what + "…";
+    command_.what += value;
+  }
 
   const JobShape& shape() const {
     if (live_ != nullptr && live_->shape) return *live_->shape;
@@ -267,7 +273,7 @@ class ChangeBuilder {
       check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
-    if (name != backfill::kSinksOption) say(name + "=" + value);
+    if (name != backfill::kSinksOption) say_value(name, value);
   }
 
   [[noreturn]] void refuse_option(const std::string& name) const {
@@ -313,11 +319,11 @@ class ChangeBuilder {
     if (request.checkpoint_interval_ms) {
       if (*request.checkpoint_interval_ms == 0) throw Failure("the checkpoint interval must be longer than 0");
       step().checkpoint_interval = Duration(*request.checkpoint_interval_ms);
-      say("checkpoint-interval=" + to_text(*step().checkpoint_interval));
+      say_value("checkpoint-interval", to_text(*step().checkpoint_interval));
     }
     if (request.alignment_limit_ms) {
       step().alignment_limit = Duration(*request.alignment_limit_ms);
-      say("alignment-limit=" + to_text(*step().alignment_limit));
+      say_value("alignment-limit", to_text(*step().alignment_limit));
     }
   }
 

@@ -89,16 +89,6 @@ std::vector<OperatorFigures> operators_of(const JobRecord& record, const LiveJob
   return all;
 }
 
-/// What people let its sources read no more of, or only slowly.
-std::string held_back(const JobPlan& plan) {
-  std::vector<std::string> all;
-  for (const std::string& source : plan.paused) all.push_back("'" + source + "' is paused");
-  for (const auto& [source, rate] : plan.limits) {
-    if (!plan.paused.contains(source)) all.push_back("'" + source + "' is limited");
-  }
-  return joined(all, ", ");
-}
-
 std::vector<api::LiveOptionInfo> live_options_of(const JobShape& shape, const JobPlan& plan) {
   constexpr std::array kOptionKinds = {"text", "number", "real", "duration", "bytes", "flag"};
   std::vector<api::LiveOptionInfo> all;
@@ -110,6 +100,15 @@ std::vector<api::LiveOptionInfo> live_options_of(const JobShape& shape, const Jo
 }
 
 }  // namespace
+
+std::string held_back_text(const JobPlan& plan) {
+  std::vector<std::string> all;
+  for (const std::string& source : plan.paused) all.push_back("'" + source + "' is paused");
+  for (const auto& [source, rate] : plan.limits) {
+    if (!plan.paused.contains(source)) all.push_back("'" + source + "' is limited");
+  }
+  return joined(all, ", ");
+}
 
 std::string text_of_node(ClusterNodeId id) {
   std::string text(16, '0');
@@ -155,7 +154,7 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live) {
   if (!record.plan.paused.empty()) info.paused.emplace(record.plan.paused.begin(), record.plan.paused.end());
   if (live == nullptr) return info;
   if (live->shape && !live->shape->live.empty()) info.live_options = live_options_of(*live->shape, record.plan);
-  if (!record.outcome) info.message = live->why.empty() ? held_back(record.plan) : live->why;
+  if (!record.outcome) info.message = live->why.empty() ? held_back_text(record.plan) : live->why;
   if (const std::string waits = waits_text(operators); !waits.empty()) info.message += (info.message.empty() ? "" : "; ") + waits;
   if (live->upload) info.upload = upload_info(*live->upload);
   if (info.upload && info.upload->error && !record.outcome)

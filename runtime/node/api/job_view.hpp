@@ -23,4 +23,7 @@ api::TaskList task_list(const LiveJob* live);
 /// All that the cluster remembers, by name.
 api::NodeList node_list(const ClusterControl& control);
 
+/// Lists the sources that are paused or limited, for a job's message.
+std::string held_back_text(const JobPlan& plan);
+
 }  // namespace weir

@@ -57,7 +57,11 @@ api::HealthInfo health_of(const JobRecord& record, const WatchedJob* watched) {
 }
 
 api::JobInfo with_health(api::JobInfo info, const JobRecord& record, const WatchedJob* watched) {
-  info.health = health_of(record, watched);
+  info.health = watched != nullptr ? watched->monitor().health_beside(info.message) : health_of(record, nullptr);
+  if (!info.message.empty()) {
+    const bool is_listed = info.health->level == "ok" && info.message == held_back_text(record.plan);  // one fact for each source
+    info.health->message_in = is_listed ? "facts" : info.health->message_in.value_or("none");
+  }
   if (watched == nullptr || record.ended()) return info;
   info.rates = watched->monitor().rates();
   info.trend = watched->trend();

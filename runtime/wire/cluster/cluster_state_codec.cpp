@@ -375,7 +375,7 @@ command::ChangeJob read(schema::ChangeJob::Reader stored) {
   using Behind = command::ChangeJob::Behind;
   return {stored.getJob(),
           text(stored.getWhat()),
-          decode_plan_step(bytes_of(stored.getStep())),
+          decode_plan_step(bytes_of(stored.getStep()), text(stored.getWhat())),
           stored.getAskedMs(),
           stored.getAlone() ? Behind::Nobody : Behind::Others,
           stored.getPauseMs(),

@@ -4,6 +4,7 @@
 
 #include <weir/wire/flat_message.hpp>
 #include <weir/wire/legacy_changes.hpp>
+#include <weir/wire/legacy_health.hpp>
 #include <weir/wire/log_records.hpp>
 
 #include "job_change.capnp.h"
@@ -124,7 +125,8 @@ JobPlan read(schema::JobPlan::Reader stored) {
 }
 
 void write(const PlanStep& step, schema::PlanStep::Builder stored) {
-  write_fields(ChangeFields{.author = step.author, .details = step.details, .backfill = step.backfill}, stored);
+  write_fields(ChangeFields{.author = step.author, .details = step.details, .backfill = step.backfill, .public_what = step.public_what},
+               stored);
   const PlanStep ours = legacy::downgraded(step);
   stored.setBundle(text(ours.bundle));
   write_settings(ours.options, stored.initOptions(size_of(ours.options)));
@@ -150,7 +152,7 @@ void write(const PlanStep& step, schema::PlanStep::Builder stored) {
   if (ours.alignment_limit) stored.setAlignmentLimitMs(ours.alignment_limit->count());
 }
 
-PlanStep read(schema::PlanStep::Reader stored) {
+PlanStep read(schema::PlanStep::Reader stored, const std::string& what = {}) {
   PlanStep step;
   step.bundle = text(stored.getBundle());
   step.options = read_settings<decltype(step.options)>(stored.getOptions());
@@ -176,6 +178,7 @@ PlanStep read(schema::PlanStep::Reader stored) {
   step.checkpoint_interval = duration(stored.getCheckpointIntervalMs());
   step.alignment_limit = duration(stored.getAlignmentLimitMs());
   auto fields = read_fields<ChangeFields>(stored);
+  step.public_what = stored.hasFields() ? std::move(fields.public_what) : legacy::without_option_values(what);
   step.author = std::move(fields.author);
   step.details = std::move(fields.details);
   step.backfill = std::move(fields.backfill);
@@ -193,8 +196,13 @@ void write(const PendingChange& ours, schema::PendingChange::Builder stored) {
 }
 
 PendingChange read(schema::PendingChange::Reader stored) {
-  return {stored.getId(),      text(stored.getWhat()),  read(stored.getStep()),        stored.getAskedMs(),
-          stored.getAttempt(), text(stored.getToken()), read_texts(stored.getStages())};
+  return {stored.getId(),
+          text(stored.getWhat()),
+          read(stored.getStep(), text(stored.getWhat())),
+          stored.getAskedMs(),
+          stored.getAttempt(),
+          text(stored.getToken()),
+          read_texts(stored.getStages())};
 }
 
 void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
@@ -205,7 +213,7 @@ void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
   stored.setUndone(text(ours.undone));
   stored.setPauseMs(ours.pause_ms.value_or(-1));
   stored.setMovedBytes(ours.moved_bytes);
-  write_fields(ChangeFields{.author = ours.author, .details = ours.details, .kind = ours.kind}, stored);
+  write_fields(ChangeFields{.author = ours.author, .details = ours.details, .kind = ours.kind, .public_what = ours.public_what}, stored);
   const std::vector<std::string> notes = legacy::with_author(ours.notes, ours.author);
   if (!notes.empty()) write_texts(notes, stored.initNotes(size_of(notes)));
   stored.setToken(text(ours.token));
@@ -215,11 +223,14 @@ void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
 EndedChange read(schema::EndedChange::Reader stored) {
   const std::int64_t pause = stored.getPauseMs();
   auto fields = read_fields<ChangeFields>(stored);
-  if (!stored.hasFields()) fields.kind = legacy::kind_of_description(text(stored.getWhat()));
+  if (!stored.hasFields()) {
+    fields.kind = legacy::kind_of_description(text(stored.getWhat()));
+    fields.public_what = legacy::without_option_values(text(stored.getWhat()));
+  }
   return legacy::upgraded(EndedChange{stored.getId(), text(stored.getWhat()), stored.getAskedMs(), stored.getEndedMs(),
                                       text(stored.getUndone()), pause < 0 ? std::nullopt : std::optional(pause), stored.getMovedBytes(),
                                       text(stored.getToken()), read_texts(stored.getStages()), read_texts(stored.getNotes()),
-                                      std::move(fields.details), std::move(fields.author), fields.kind});
+                                      std::move(fields.details), std::move(fields.author), fields.kind, std::move(fields.public_what)});
 }
 
 void write(const Probation& ours, schema::Probation::Builder stored) {
@@ -239,8 +250,8 @@ std::vector<std::byte> encode_one(const Ours& ours) {
 }
 
 template <class Schema>
-auto decode_one(std::span<const std::byte> bytes, const char* what) {
-  return read_value(bytes, what, [](capnp::MessageReader& message) { return read(message.getRoot<Schema>()); }).or_throw();
+auto decode_one(std::span<const std::byte> bytes, const char* what, const auto&... context) {
+  return read_value(bytes, what, [&](capnp::MessageReader& message) { return read(message.getRoot<Schema>(), context...); }).or_throw();
 }
 
 }  // namespace
@@ -252,7 +263,9 @@ std::vector<std::byte> encode(const EndedChange& change) { return encode_one<sch
 std::vector<std::byte> encode(const Probation& probation) { return encode_one<schema::Probation>(probation); }
 
 JobPlan decode_job_plan(std::span<const std::byte> bytes) { return decode_one<schema::JobPlan>(bytes, "a job's plan"); }
-PlanStep decode_plan_step(std::span<const std::byte> bytes) { return decode_one<schema::PlanStep>(bytes, "a change of a job's plan"); }
+PlanStep decode_plan_step(std::span<const std::byte> bytes, const std::string& what) {
+  return decode_one<schema::PlanStep>(bytes, "a change of a job's plan", what);
+}
 PendingChange decode_pending_change(std::span<const std::byte> bytes) {
   return decode_one<schema::PendingChange>(bytes, "a change of a job");
 }

@@ -16,7 +16,8 @@ std::vector<std::byte> encode(const EndedChange& change);
 std::vector<std::byte> encode(const Probation& probation);
 
 JobPlan decode_job_plan(std::span<const std::byte> bytes);
-PlanStep decode_plan_step(std::span<const std::byte> bytes);
+/// `what` describes its change. A step of protocol 5 gets its `public_what` from that.
+PlanStep decode_plan_step(std::span<const std::byte> bytes, const std::string& what = {});
 PendingChange decode_pending_change(std::span<const std::byte> bytes);
 EndedChange decode_ended_change(std::span<const std::byte> bytes);
 Probation decode_probation(std::span<const std::byte> bytes);

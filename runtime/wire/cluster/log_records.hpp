@@ -15,8 +15,9 @@ struct ChangeFields {
   std::vector<api::Note> details = {};
   std::optional<BackfillStep> backfill = {};
   ChangeKind kind = ChangeKind::Other;
+  std::string public_what = {};
 };
-WEIR_LAZY_RECORD(ChangeFields, author, details, backfill, kind);
+WEIR_LAZY_RECORD(ChangeFields, author, details, backfill, kind, public_what);
 
 /// Stores a message in the member `fields` of a Cap'n Proto struct.
 template <NamedRecord M>
