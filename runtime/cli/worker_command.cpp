@@ -96,6 +96,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   auto line = std::make_shared<WorkerLine>();  // owned by the command
   CLI::App* command = app.add_subcommand("worker", "Run a job's tasks; a node starts this command")->group("");
   command->add_option("--describe", line->describe, "print the bundle's description and plan as JSON")->option_text("BUNDLE");
+  command->add_flag("--mark-records", line->process.marks_records, "mark warnings and the final error for the node");
   command->add_flag("--state", line->state, "with --describe: print the state that its operators declare instead");
   command->add_option("--backfill", line->backfill, "with --state: the backfill to report on")->option_text("BASE64");
   command->add_option("--signature-cache", line->signature_cache, "with --describe: cache the signatures of Java functions here")

@@ -199,7 +199,7 @@ void JobBackup::add_code(NeededCode& code) const {
 
 void JobBackup::log(NodeServices::Level level, const std::string& text) const {
   const JobRecord* job = record();
-  context_.leader.log(level, "job " + std::to_string(id_) + (job != nullptr ? " (" + job->spec.name + ")" : "") + ": " + text);
+  context_.leader.log_job(level, {id_, job != nullptr ? job->spec.name : "", text});
 }
 
 }  // namespace weir::backup

@@ -186,6 +186,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   ProcessingTime now() const override { return steady_now(); }
   std::int64_t wall_clock_ms() const override { return options_.clock->now().ms; }
   void log(Level level, const std::string& text) override { options_.services->log(level, text); }
+  void log_job(Level level, const JobLogLine& line) override { options_.services->log_job(level, line); }
   std::string against_scaling(JobId job) const override {
     const WatchedJob* watched = monitor_.job(job);
     return watched != nullptr ? watched->monitor().against_scaling() : "";

@@ -22,9 +22,9 @@ std::string describe(const JobOutcome& outcome) {
   return "";
 }
 
-std::string label(const ClusterState& state, JobId job) {
+JobLogLine line_about_job(const ClusterState& state, JobId job, const std::string& text) {
   const JobRecord* record = state.job(job);
-  return "job " + std::to_string(job) + (record ? " (" + record->spec.name + ")" : "") + ": ";
+  return {job, record != nullptr ? record->spec.name : "", text};
 }
 
 }  // namespace
@@ -318,8 +318,12 @@ bool JobLeader::all_speak(std::uint32_t protocol) const {
   return speaks(self()) && std::ranges::all_of(around_.members(), speaks, &ClusterMember::node);
 }
 
-void JobLeader::warn(JobId job, const std::string& text) { around_.log(NodeServices::Level::Warning, label(state(), job) + text); }
+void JobLeader::warn(JobId job, const std::string& text) {
+  around_.log_job(NodeServices::Level::Warning, line_about_job(state(), job, text));
+}
 
-void JobLeader::inform(JobId job, const std::string& text) { around_.log(NodeServices::Level::Info, label(state(), job) + text); }
+void JobLeader::inform(JobId job, const std::string& text) {
+  around_.log_job(NodeServices::Level::Info, line_about_job(state(), job, text));
+}
 
 }  // namespace weir

@@ -37,6 +37,14 @@ struct ConfinedWorker {
   std::filesystem::path scratch;
 };
 
+struct JobLogLine {
+  JobId job = 0;
+  std::string name;  // empty if the cluster has forgotten the job
+  std::string text;
+
+  std::string labelled() const { return "job " + std::to_string(job) + (name.empty() ? "" : " (" + name + ")") + ": " + text; }
+};
+
 class NodeServices {
  public:
   virtual ~NodeServices() = default;
@@ -76,6 +84,8 @@ class NodeServices {
   /// A line for the daemon's log.
   enum class Level : std::uint8_t { Debug, Info, Warning, Error };
   virtual void log(Level level, const std::string& line) = 0;
+  /// The same for a line about a job.
+  virtual void log_job(Level level, const JobLogLine& line) { log(level, line.labelled()); }
 };
 
 }  // namespace weir

@@ -1,7 +1,6 @@
 #include <weir/node/recent_log.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <tuple>
 #include <utility>
@@ -125,24 +124,6 @@ std::string_view level_of_output(std::string_view line) {
     if (is_label && (at == 0 || line.substr(0, at).ends_with(": "))) return level;
   }
   return "info";
-}
-
-wire::RecentLine line_of_node(std::int64_t at_ms, std::string_view level, std::string_view text) {
-  constexpr std::string_view kJob = "job ";
-  constexpr std::string_view kNameBegins = " (";
-  constexpr std::string_view kNameEnds = "): ";
-  wire::RecentLine line{at_ms, 0, "", std::string(level), ""};
-  const std::size_t begin = text.find(kNameBegins);
-  const std::size_t end = text.find(kNameEnds);
-  JobId job = 0;
-  const bool has_label = text.starts_with(kJob) && begin >= kJob.size() && begin < end && end != std::string_view::npos;
-  if (has_label && std::from_chars(text.data() + kJob.size(), text.data() + begin, job).ptr == text.data() + begin) {
-    line.job = job;
-    line.job_name = text.substr(begin + kNameBegins.size(), end - begin - kNameBegins.size());
-    text.remove_prefix(end + kNameEnds.size());
-  }
-  line.text = text;
-  return line;
 }
 
 Result<api::RecentLogRequest> recent_log_request(const std::string& json) {

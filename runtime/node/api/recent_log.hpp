@@ -47,11 +47,9 @@ class RecentLog {
   std::uint64_t added_ = 0;
 };
 
-/// Returns "warning" or "error" if a worker's line has that label, and otherwise "info".
+/// Returns "warning" or "error" if a line that the job's code has printed has that label, and otherwise "info". Weir's own records
+/// carry their level (worker_output.hpp).
 std::string_view level_of_output(std::string_view line);
-
-/// Parses a line of the node's own log. A prefix such as "job 3 (name): " assigns it to that job.
-wire::RecentLine line_of_node(std::int64_t at_ms, std::string_view level, std::string_view text);
 
 /// Parses the query parameters from their JSON form, which is empty if there are none.
 Result<api::RecentLogRequest> recent_log_request(const std::string& json);

@@ -35,10 +35,11 @@ void MachineServices::start_confined_worker(JobId job, std::uint64_t attempt, co
 
 void MachineServices::launch(JobId job, std::uint64_t attempt, const std::string& name, std::vector<std::string> command) {
   if (const auto secret = machine_secret(); !secret) options_.log->error("{}", secret.error().message);  // which the worker needs
-  command.insert(command.end(), {"--job", std::to_string(job), "--attempt", std::to_string(attempt)});
-  log(Level::Info, "job " + std::to_string(job) + " (" + name + "): starting a worker for attempt " + std::to_string(attempt));
-  workers_.start(job, attempt, std::move(command), [this, job, name](const std::string& line) {
-    if (!line.empty()) recent_.add({SystemClock().now().ms, job, name, std::string(level_of_output(line)), line});
+  command.insert(command.end(), {"--job", std::to_string(job), "--attempt", std::to_string(attempt), "--mark-records"});
+  log_job(Level::Info, {job, name, "starting a worker for attempt " + std::to_string(attempt)});
+  workers_.start(job, attempt, std::move(command), [this, job, name](const WorkerLogRecord& record) {
+    const std::string level(record.level.empty() ? level_of_output(record.text) : record.level);
+    if (!record.text.empty()) recent_.add({SystemClock().now().ms, job, name, level, record.line()});
   });
 }
 
@@ -69,10 +70,17 @@ void MachineServices::set_log_level(const std::string& level) {
   options_.log->info("the log level is now {}", level);
 }
 
-void MachineServices::log(Level level, const std::string& line) {
+void MachineServices::log(Level level, const std::string& line) { write_log(level, line, {0, "", line}); }
+
+void MachineServices::log_job(Level level, const JobLogLine& line) {
+  if (line.name.empty()) log(level, line.labelled());
+  else write_log(level, line.labelled(), line);
+}
+
+void MachineServices::write_log(Level level, const std::string& shown, const JobLogLine& recent) {
   const char* name = level == Level::Error ? "error" : level == Level::Warning ? "warning" : level == Level::Info ? "info" : "debug";
-  if (level != Level::Debug) recent_.add(line_of_node(SystemClock().now().ms, name, line));
-  options_.log->log(spdlog::level::from_str(name), "{}", line);
+  if (level != Level::Debug) recent_.add({SystemClock().now().ms, recent.job, recent.name, name, recent.text});
+  options_.log->log(spdlog::level::from_str(name), "{}", shown);
 }
 
 }  // namespace weir

@@ -52,6 +52,7 @@ class MachineServices final : public NodeServices {
   void end_node() override;
   void set_log_level(const std::string& level) override;
   void log(Level level, const std::string& line) override;
+  void log_job(Level level, const JobLogLine& line) override;
 
   /// Ends them all, for good; their ends have been told when this returns. Before what is told of them is gone.
   void stop_workers() { workers_.stop(); }
@@ -62,6 +63,7 @@ class MachineServices final : public NodeServices {
 
  private:
   MachineServices(MachineServicesOptions options, BundleStore bundles);
+  void write_log(Level level, const std::string& shown, const JobLogLine& recent);
   void launch(JobId job, std::uint64_t attempt, const std::string& name, std::vector<std::string> command);
 
   MachineServicesOptions options_;

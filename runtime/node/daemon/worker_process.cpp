@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <climits>
 #include <csignal>
 #include <cstdio>
-#include <iostream>
+#include <cstdlib>
 #include <memory>
 #include <mutex>
 
@@ -16,6 +17,7 @@
 #include <weir/base/crash_note.hpp>
 #include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/log_mark.hpp>
 #include <weir/base/release_series.hpp>
 #include <weir/connectors/batch_json.hpp>
 #include <weir/node/branches.hpp>
@@ -26,28 +28,38 @@ namespace weir {
 namespace {
 
 constinit std::atomic<bool> hang_told = false;  // for a signal handler, which can be given nothing
+constinit std::atomic<bool> marks_log_records = false;
 static_assert(std::atomic<bool>::is_always_lock_free);
 
 void print(std::string_view text) { (void)!::write(STDERR_FILENO, text.data(), text.size()); }
 
-/// One line, without memory of its own, and in one piece, since others may be writing.
-template <std::size_t N>
-void print_line(const std::array<std::string_view, N>& parts) {
-  std::array<char, 1000> line;
+/// Says why the process ends. It allocates nothing, and writes the record in one piece, since other threads may be writing.
+void print_final_record(std::string_view code, std::initializer_list<std::string_view> text) {
+  std::array<char, PIPE_BUF> line;
   char* end = line.data();
-  for (const std::string_view part : parts) {
-    const std::size_t room = static_cast<std::size_t>(line.data() + line.size() - 1 - end);
-    end = std::copy_n(part.data(), std::min(part.size(), room), end);
-  }
+  const auto append = [&](std::initializer_list<std::string_view> parts) {
+    for (const std::string_view part : parts) {
+      const std::size_t room = static_cast<std::size_t>(line.data() + line.size() - 1 - end);
+      end = std::copy_n(part.data(), std::min(part.size(), room), end);
+    }
+  };
+  if (marks_log_records) append({log_mark::kBegin, log_mark::kFinal, code, log_mark::kEnd});
+  else append({kLastWords});
+  append(text);
   *end++ = '\n';
   print({line.data(), end});
+}
+
+void mark_log_records() {
+  marks_log_records = true;
+  ::setenv(log_mark::kWarningVariable, std::string(log_mark::kBegin).append(log_mark::kWarning).append(log_mark::kEnd).c_str(), 1);
 }
 
 /// Only what is safe in a signal handler; the signal's name stands in what the daemon says of the process's end.
 void on_crash(int signal) {
   std::array<void*, 36> frames{};  // the innermost; the daemon shows the last 40 lines
   const std::string_view site = current_crash_site();
-  if (!site.empty() && !hang_told) print_line<4>({kLastWords, "it crashed in operator '", site, "'"});
+  if (!site.empty() && !hang_told) print_final_record("", {"it crashed in operator '", site, "'"});
   print("the worker crashed; backtrace:\n");
   ::backtrace_symbols_fd(frames.data(), ::backtrace(frames.data(), frames.size()), STDERR_FILENO);
   ::raise(signal);  // the handler is gone by now (SA_RESETHAND): this ends the process
@@ -114,13 +126,12 @@ int run_worker_process(const WorkerProcessOptions& options) {
   // What the job prints must not wait in a buffer that is lost when this process is killed, as workers are.
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   std::signal(SIGXFSZ, SIG_IGN);  // a write beyond the limit of a file's size fails then, and says so
+  if (options.marks_records) mark_log_records();
   catch_crashes();
   const auto hung = [limit = options.hang_timeout](const std::string& what, pthread_t thread) {
-    const std::string line =
-        std::string(kLastWords) + what + " has not returned for " + std::to_string(limit.count()) + " ms: it is looping or blocked\n";
     hang_told = true;
-    print_line<2>({kEndCode, error_codes::kHang.name});
-    print(line);
+    print_final_record(error_codes::kHang.name,
+                       {what, " has not returned for ", std::to_string(limit.count()), " ms: it is looping or blocked"});
     ::pthread_kill(thread, SIGABRT);  // whose backtrace is the one to see
   };
   Loader loader(options.scripts);
@@ -129,8 +140,7 @@ int run_worker_process(const WorkerProcessOptions& options) {
   const auto ran =
       run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch, series});
   if (ran) return 0;
-  if (!ran.error().details->code.empty()) print_line<2>({kEndCode, ran.error().details->code});
-  std::cerr << kLastWords << ran.error().message << '\n';
+  print_final_record(ran.error().details->code, {ran.error().message});
   return 1;
 }
 

@@ -18,12 +18,11 @@ struct WorkerProcessOptions {
   ActorProcessOptions process;
   Duration hang_timeout{30'000};  // for a call of the job's code; 0: none
   ScriptLoader scripts = {};
+  bool marks_records = false;  // whether its node reads the marks of base/log_mark.hpp
 };
 
-/// Begins the line in which a worker says of itself why it ends.
+/// The label that the log shows before the reason why a worker ends.
 inline constexpr std::string_view kLastWords = "weir worker: error: ";
-/// Begins a line before that one, which has the name of an ErrorCode.
-inline constexpr std::string_view kEndCode = "weir worker: code: ";
 
 /// Returns the exit status.
 int run_worker_process(const WorkerProcessOptions& options);

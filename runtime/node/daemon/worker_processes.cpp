@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <deque>
 #include <fstream>
 #include <list>
 #include <mutex>
@@ -19,20 +18,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <weir/base/backtrace_line.hpp>
 #include <weir/base/descriptor.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/node/child_process.hpp>
-#include <weir/node/worker_process.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kKeptLines = 40;
 constexpr std::size_t kLogBytes = 16 << 20;  // after which a log begins anew
 constexpr std::uint64_t kKeptLogs = 10;      // attempts at a job
 constexpr int kPiecesAtOnce = 16;            // of a worker's output
-constexpr std::size_t kLongestLine = 2000;  // bytes; the rest of a line is only in the log
 
 std::string describe(int status) {
   if (WIFSIGNALED(status)) {
@@ -48,40 +43,6 @@ bool is_crash(int status) {
   const int signal = WTERMSIG(status);
   return signal == SIGSEGV || signal == SIGBUS || signal == SIGABRT || signal == SIGFPE || signal == SIGILL;
 }
-
-/// The last lines of what comes in pieces, backtraces readable.
-class LastLines {
- public:
-  void pass_on_to(WorkerProcesses::Wrote wrote) { wrote_ = std::move(wrote); }
-  void add(std::string_view bytes) {
-    for (const char c : bytes) {
-      if (c == '\n') end_line();
-      else if (line_.size() < kLongestLine) line_ += c;
-    }
-  }
-  std::vector<std::string> take() {
-    if (!line_.empty()) end_line();
-    return mapped(lines_, readable_backtrace_line);
-  }
-  /// What it said of its end; empty if it did not. Many lines of a backtrace may follow that.
-  const std::string& last_words() const { return last_words_; }
-  ErrorCode end_code() const { return {end_code_}; }
-
- private:
-  void end_line() {
-    if (line_.starts_with(kEndCode)) end_code_ = line_.substr(kEndCode.size());
-    if (line_.starts_with(kLastWords)) last_words_ = line_.substr(kLastWords.size());
-    if (wrote_) wrote_(line_);
-    lines_.push_back(std::exchange(line_, {}));
-    if (lines_.size() > kKeptLines) lines_.pop_front();
-  }
-
-  WorkerProcesses::Wrote wrote_;
-  std::deque<std::string> lines_;
-  std::string line_;
-  std::string last_words_;
-  std::string end_code_;
-};
 
 }  // namespace
 
@@ -108,7 +69,7 @@ class WorkerProcesses::Thread {
 
   void start(JobId job, std::uint64_t attempt, const std::vector<std::string>& command, const Wrote& wrote) {
     Running worker;
-    worker.lines.pass_on_to(wrote);
+    worker.lines = WorkerOutput(wrote);
     worker.job = job;
     worker.attempt = attempt;
     const std::string error = launch(worker, command);
@@ -138,7 +99,7 @@ class WorkerProcesses::Thread {
     Descriptor log;
     std::filesystem::path log_file;
     std::size_t log_bytes = 0;
-    LastLines lines;
+    WorkerOutput lines;
     bool told_to_end = false;
     std::string why = {};  // it was, first
   };
@@ -262,14 +223,14 @@ class WorkerProcesses::Thread {
     int status = 0;
     ::waitpid(worker.process, &status, 0);
     using Cause = WorkerEnd::Cause;
-    std::vector<std::string> lines = worker.lines.take();
+    append_to_log(worker, worker.lines.finish());
+    const WorkerLogRecord& last = worker.lines.final_record();
     const bool as_told = worker.told_to_end && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
     const bool for_a_reason = as_told && !worker.why.empty();
-    const std::string& said = worker.lines.last_words();
-    const std::string how = for_a_reason ? "killed by its node: " + worker.why : describe(status) + (said.empty() ? "" : ": " + said);
+    const std::string how = for_a_reason ? "killed by its node: " + worker.why : describe(status) + (last.is_final ? ": " + last.text : "");
     if (!as_told || for_a_reason) note_end(worker, how);
-    options_.ended(
-        {worker.job, worker.attempt, how, std::move(lines), is_crash(status) ? Cause::Itself : Cause::Outside, worker.lines.end_code()});
+    options_.ended({worker.job, worker.attempt, how, worker.lines.last_lines(), is_crash(status) ? Cause::Itself : Cause::Outside,
+                    ErrorCode{last.code}});
   }
 
   /// Not more than a piece, since others write too.
@@ -279,12 +240,14 @@ class WorkerProcesses::Thread {
       const ssize_t count = ::read(worker.output.get(), buffer.data(), buffer.size());
       if (count == 0) worker.output.reset();
       if (count <= 0) return;
-      const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
-      worker.lines.add(bytes);
-      (void)!::write(worker.log.get(), bytes.data(), bytes.size());
-      worker.log_bytes += bytes.size();
-      if (worker.log_bytes >= kLogBytes) begin_log_anew(worker);
+      append_to_log(worker, worker.lines.add({buffer.data(), static_cast<std::size_t>(count)}));
     }
+  }
+
+  static void append_to_log(Running& worker, const std::string& bytes) {
+    (void)!::write(worker.log.get(), bytes.data(), bytes.size());
+    worker.log_bytes += bytes.size();
+    if (worker.log_bytes >= kLogBytes) begin_log_anew(worker);
   }
 
   WorkerProcessesOptions options_;

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include <weir/actors/node_services.hpp>
+#include <weir/node/worker_output.hpp>
 
 namespace weir {
 
@@ -36,7 +37,7 @@ class WorkerProcesses {
   WorkerProcesses& operator=(const WorkerProcesses&) = delete;
 
   /// Runs a program. Its end is told also when it cannot be started. `wrote` gets each line of its output, on a thread of this object.
-  using Wrote = std::function<void(const std::string& line)>;
+  using Wrote = WorkerOutput::Listener;
   void start(JobId job, std::uint64_t attempt, std::vector<std::string> command, Wrote wrote = nullptr);
   /// Ends all of them, for good; their ends have been told when this returns. May be called again.
   void stop();

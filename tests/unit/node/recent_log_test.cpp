@@ -56,15 +56,10 @@ TEST_CASE("a long line is cut between two characters") {
   CHECK(log.lines(0, 1).lines.at(0).text == std::string(499, 'x') + "…");
 }
 
-TEST_CASE("a line tells its level and its job") {
+TEST_CASE("a line of the job's code can have a label for its level") {
   CHECK(level_of_output("parse: warning: bad row") == "warning");
-  CHECK(level_of_output("weir worker: error: out of memory") == "error");
+  CHECK(level_of_output("libfoo: error: out of memory") == "error");
   CHECK(level_of_output("no error: all is well") == "info");
-  const wire::RecentLine line = line_of_node(5, "info", "job 12 (a (b)): finished (really): yes");
-  CHECK(line.job == 12);
-  CHECK(line.job_name == "a (b)");
-  CHECK(line.text == "finished (really): yes");
-  for (const char* text : {"job x (a): b", "job (a): b", "job 1", "node 'a' is up"}) CHECK(line_of_node(5, "info", text).text == text);
 }
 
 TEST_CASE("the lines of all nodes are merged by time, and their repeats are added up") {

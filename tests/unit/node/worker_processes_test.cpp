@@ -52,10 +52,27 @@ TEST_CASE("how a worker ended stands beside its log when its end is told") {
 
 TEST_CASE("what a worker said of its end is told, however much it printed behind that") {
   Workers workers;
-  workers.run("echo \"weir worker: error: it crashed in operator 'parse'\"; i=0; while [ $i -lt 100 ]; do i=$((i+1)); echo $i; done; kill -SEGV $$");
+  workers.run(
+      "printf '\\036weir:final:\\037'; echo \"it crashed in operator 'parse'\"; i=0; while [ $i -lt 100 ]; do i=$((i+1)); echo $i; done; "
+      "kill -SEGV $$");
   const WorkerEnd end = workers.await_end();
   CHECK(end.how == "killed by signal 11 (Segmentation fault): it crashed in operator 'parse'");
   CHECK(end.last_lines.back() == "100");
+}
+
+TEST_CASE("only marked lines are records, however the output is cut into pieces") {
+  const std::string_view bytes = "\036{}\nhalf\036weir:warning\037odd\n\036weir:final:hang\037stuck\nweir worker: error: a row\n\036we";
+  for (std::size_t cut = 0; cut <= bytes.size(); ++cut) {
+    std::vector<std::string> levels;
+    WorkerOutput output([&](const WorkerLogRecord& record) { levels.emplace_back(record.level); });
+    std::string log = output.add(bytes.substr(0, cut));
+    log += output.add(bytes.substr(cut));
+    log += output.finish();
+    CHECK(log == "\036{}\nhalf\nodd\nweir worker: error: stuck\nweir worker: error: a row\n\036we");
+    CHECK(levels == std::vector<std::string>{"", "", "warning", "error", "", ""});
+    CHECK(output.final_record().text == "stuck");
+    CHECK(output.final_record().code == "hang");
+  }
 }
 
 TEST_CASE("a worker that is told to end leaves no word of that") {
