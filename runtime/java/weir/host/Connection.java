@@ -42,9 +42,12 @@ final class Connection implements Runnable {
     try {
       if (context != null) function.close();
     } catch (Exception error) { // no operator is left to fail
-      System.err.println("weir: warning: close() threw " + stackTrace(error));
+      warn("close() threw " + stackTrace(error));
     }
   }
+
+  /** Prints a warning. In a worker, the mark tells the node its level; see base/log_mark.hpp. */
+  static void warn(String text) { System.err.println(System.getenv().getOrDefault("WEIR_WARNING_MARK", "") + "weir: warning: " + text); }
 
   /** The one catch site for user code. */
   private MessageWriter guardedAnswer(MessageReader request) {

@@ -101,7 +101,7 @@ final class ResolvedCall {
 
   static void describeFunction(UserDefinedFunction function, MessageWriter answer) throws NoSuchMethodException {
     if (function instanceof TableFunction && function.getClass().getMethod("finish").getDeclaringClass() != TableFunction.class)
-      System.err.println("weir: warning: finish() is never called, so any rows that it would emit are missing: " + function.getClass());
+      Connection.warn("finish() is never called, so any rows that it would emit are missing: " + function.getClass());
     answer.add("kind").add(kindOf(function));
     List<StaticArgument> named = function.getTypeInference(Types.FACTORY).getStaticArguments().orElse(List.of());
     for (int i = 0; i < named.size(); i++) {

@@ -3,13 +3,13 @@
 import contextlib
 import os
 import socket
-import sys
 import threading
 import traceback
 from collections.abc import Mapping
 from typing import Any
 
 from weir._calling.lifecycle import Lifecycle, resolved
+from weir._servers.log import warn
 from weir._servers.server import LinkServer, Server
 from weir._sql.script import Function
 from weir._wire import InvalidResult, Part, Reader, encode, receive
@@ -116,7 +116,7 @@ class Connection(threading.Thread):
             if server:
                 server.close()
         except Exception as error:  # no operator is left to fail
-            print(f"weir: warning: close() raised an exception:\n{users_traceback(error)}", file=sys.stderr)
+            warn(f"close() raised an exception:\n{users_traceback(error)}")
         finally:
             with self._sending:
                 self._channel.close()

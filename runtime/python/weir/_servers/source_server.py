@@ -2,13 +2,13 @@
 
 import functools
 import pickle
-import sys
 import threading
 import time
 from typing import Any
 
 from weir._calling.iterators import LazyRows
 from weir._calling.lifecycle import Lifecycle, fresh_copy, resolved
+from weir._servers.log import warn
 from weir._servers.partition import Partition, Progress
 from weir._servers.server import LinkServer
 from weir._servers.source_rows import SourceRows
@@ -93,7 +93,7 @@ class SourceServer(LinkServer):
             default = None if parameter.default is parameter.empty else fresh_copy(parameter.default)
             generator = functools.partial(generator, position=progress.position[0] if progress.position else default)
         if offset and not progress.ended and not (parameter and progress.position):
-            print(f"weir: warning: the generator of '{name}' has no position to continue from, so it starts over", file=sys.stderr)
+            warn(f"the generator of '{name}' has no position to continue from, so it starts over")
         self._partitions[name] = Partition(self._converter, offset, progress, lambda: self.signal(name), has_positions=bool(parameter))
         self._partitions[name].start(generator)
 
