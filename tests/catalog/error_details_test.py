@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The details of an error reach the client from where it arises, and do not depend on the names and values that its message quotes."""
 
+import errno
 import resource
 import shutil
 import subprocess
@@ -74,6 +75,7 @@ class Details(CatalogTest):
         for value in ("File too large", "std::bad_alloc", " has not returned for "):
             job = self.failed_job(TICKS + f"CREATE MATERIALIZED VIEW v AS SELECT CAST('{value}' || CAST(n AS STRING) AS INT) FROM ticks")
             self.assertIn(value, job["message"])
+            self.assertEqual(job["health"]["message_in"], "sentence")
             self.assertEqual((job["health"]["cause"], job["details"]["code"], job["details"]["sqlstate"][:2]), ("failed", "", "22"))
             self.assertIn(f"operator '{job['details']['operator_name']}' failed", job["message"])
 
@@ -86,6 +88,36 @@ class Details(CatalogTest):
             INSERT INTO files SELECT REPEAT('x', 100000) FROM numbers""")
         self.assertEqual((job["health"]["cause"], job["details"]["code"]), ("full_disk", "disk_full"))
         self.assertTrue(job["details"]["path"].startswith(f"{self.folder}/out/"))
+        self.assertEqual(job["details"]["error_number"], errno.EFBIG)
+        self.assertTrue(job["message"].endswith("(3 times)"), job["message"])  # although each attempt writes another file
+
+    def test_only_the_owner_sees_the_values_of_a_change_in_the_history(self):
+        job = self.submit("alice", TICKS + "CREATE MATERIALIZED VIEW v AS SELECT COUNT(*) FROM ticks")
+        self.await_job(job, "running")
+        self.api("alice", "POST", f"jobs/{job}/changes", {"checkpoint_interval_ms": 321})
+
+        def changes(user):
+            return [event["text"] for event in self.api(user, "GET", f"jobs/{job}/history")["events"] if event["kind"] == "change"]
+
+        self.wait_until(lambda: changes("alice"), "the event")
+        self.assertEqual(changes("alice"), ["checkpoint-interval=321ms"])
+        self.assertEqual(changes("chart"), ["checkpoint-interval=…"])
+
+    def test_a_log_line_has_its_level_and_its_job_whatever_the_names(self):
+        (self.folder / "in.csv").write_text("1\nx\n")
+        job = self.submit(
+            "admin",
+            f"""CREATE TABLE warnings (n INT) WITH (
+                  'connector' = 'filesystem', 'path' = '{self.folder}/in.csv', 'format' = 'csv', 'csv.ignore-parse-errors' = 'true');
+                SELECT SUM(n) FROM warnings""",
+        )
+
+        def levels(words):
+            return {line["level"] for line in self.api("admin", "GET", f"logs?job={job}")["lines"] if words in line["text"]}
+
+        self.wait_until(lambda: levels("read as NULL"), "the warning")
+        self.assertEqual((levels("read as NULL"), levels("starting a worker")), ({"warning"}, {"info"}))
+        self.assertNotIn("weir:warning", self.weir("logs", str(job)))
 
 
 class Slots(CatalogTest):

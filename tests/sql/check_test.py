@@ -46,6 +46,16 @@ class CheckTest(WeirTest):
             CREATE TABLE d (x INT, y INT) WITH ('connector' = 'faker', »'fields.x.expression' = 'x', »'fields.y.expression' = '#{{y}}');
             SELECT 1 FROM a, b /*+ OPTIONS(»'hinted' = '1') */, c, d;""")
 
+    def test_nothing_follows_from_an_invalid_option_that_another_needs(self):
+        self.check(f"""
+            CREATE TABLE a (id INT) WITH ({KAFKA}, 'format' = 'json', 'key.format' = 'json', »'key.fields' = 'idd');
+            TABLE a;""")
+
+    def test_a_value_that_spells_an_invalid_option_is_reported(self):
+        self.check(f"""
+            CREATE TABLE a (id INT) WITH ({KAFKA}, 'format' = 'json', »'colour' = 'red', 'key.format' = 'json', »'key.fields' = 'colour');
+            TABLE a;""")
+
     def test_all_functions_are_reported(self):
         script = """
             CREATE FUNCTION f AS 'org.example.F' USING JAR 'f.jar';
