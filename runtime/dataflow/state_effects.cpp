@@ -59,6 +59,15 @@ api::Note with_consent(api::Note note, const std::string& required) {
   return note;
 }
 
+std::map<std::string, std::string> note_controls(const StateNotes& notes) {
+  std::map<std::string, std::string> controls{{"pass --backfill on", "backfill_on"}, {"pass --backfill retained", "backfill_retained"}};
+  for (const api::Note& note : notes) {
+    if (note.consent == consent::kAccept || note.consent == consent::kDropState) controls["pass " + consent_term(note).text] = note.consent;
+    if (note.consent == consent::kDropIfStored) controls[consent_term(note).text] = note.consent;
+  }
+  return controls;
+}
+
 bool lacks_consent(const api::Note& note, const std::vector<std::string>& accepted) {
   return note.consent == consent::kAccept ? std::ranges::count(accepted, note.subject) == 0 : !note.consent.empty();
 }

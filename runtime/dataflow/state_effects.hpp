@@ -2,6 +2,7 @@
 // these fields and never the text. The names are sent and stored, and therefore never change.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,10 @@ api::Note note_on_incomplete(const std::string& name);
 /// Returns the note with this consent, and with a text that ends in how to give it.
 api::Note with_consent(api::Note note, const std::string& required);
 bool lacks_consent(const api::Note& note, const std::vector<std::string>& accepted);
+
+/// Maps the phrases with which these notes may name a flag to the control that replaces it in a form: a consent, "backfill_on" or
+/// "backfill_retained".
+std::map<std::string, std::string> note_controls(const StateNotes& notes);
 
 /// Returns an Error with the notes that forbid the change. State that the request drops has no note that asks for it.
 Result<void> check_consent(const StateNotes& notes, const std::vector<std::string>& accepted);

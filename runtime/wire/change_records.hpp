@@ -77,9 +77,11 @@ struct ChangeInfo {
   std::vector<std::string> notes = {};            // for an upgrade: its effects on state, and its probation
   std::optional<std::string> author = {};         // the name of the request's access token
   std::optional<std::vector<Note>> details = {};  // the notes of an upgrade as records
+  /// For a dry run: the phrases of its notes that name a flag; see note_controls().
+  std::optional<std::map<std::string, std::string>> controls = {};
 };
 WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes, author,
-                 details);
+                 details, controls);
 
 /// Newest first.
 struct ChangeList {

@@ -7,12 +7,18 @@ import { checkbox, h } from '../base/base.js';
 /** @type {Record<string, string | undefined>} */
 const FLAGS = { accept: 'accept', drop_state: 'drop-state', drop_if_stored: 'drop-state' };
 
-/** Returns the text of a note with the dialog's controls in place of command-line flags. @param {Api.Note} note */
-export const without_flags = ({ text, consent = '', subject }) =>
-    text.replace(`pass --${FLAGS[consent]} '${subject}'`, 'check the box below')
-        .replace(`--${FLAGS[consent]} '${subject}'`, 'dropping it (confirm below)')
-        .replace('pass --backfill on', 'set Backfill to “On, including all sinks”')
-        .replace('pass --backfill retained', 'set Backfill to “From the remaining history”');
+/** @type {Record<string, string | undefined>} */
+const CONTROLS = {
+  accept: 'check the box below', drop_state: 'check the box below', drop_if_stored: 'dropping it (confirm below)',
+  backfill_on: 'set Backfill to “On, including all sinks”', backfill_retained: 'set Backfill to “From the remaining history”',
+};
+
+/**
+ * Returns the text of a note with the dialog's controls in place of the phrases that the server lists.
+ * @param {Api.Note} note @param {Record<string, string>} controls
+ */
+export const without_flags = ({ text }, controls) =>
+  Object.entries(controls).reduce((shown, [phrase, control]) => shown.replace(phrase, () => CONTROLS[control] ?? phrase), text);
 
 const LABELS = {
   state: {drop: 'Drop this state: ', keep: 'Keep this state although its meaning changes: '},

@@ -62,7 +62,8 @@ class Upgrade {
       options: Object.fromEntries([...Object.entries(options).filter(([name, value]) => job.options[name] !== value), ...backfill]),
       unset: Object.keys(job.options).filter((name) => !Object.hasOwn(options, name)),
     };
-    const { details: notes = [] } = await action.ask(`jobs/${job.id}/changes`, { ...body, dry_run: true });
+    const { details = [], controls = {} } = await action.ask(`jobs/${job.id}/changes`, { ...body, dry_run: true });
+    const notes = details.map((/** @type {Api.Note} */ note) => ({ ...note, text: without_flags(note, controls) }));
     this.#tried = { form: this.#form(), body, notes: [...ddl.map((statement) => ({ text: `${statement} runs first` })), ...notes], ddl };
   }
 
@@ -93,7 +94,7 @@ class Upgrade {
           ]),
       notes &&
           h('div.note.dry-run', {role: 'status', appeared: reveal}, h('b', null, 'Dry run: nothing has changed yet.'),
-            bullets(notes.map(without_flags)), !notes.some(({ code }) => code === 'state_unknown') && 'All other state is kept.'),
+            bullets(notes.map(({ text }) => text)), !notes.some(({ code }) => code === 'state_unknown') && 'All other state is kept.'),
       code.consents.fields([...notes ?? [], ...action.error_terms], () => action.start(() => this.dry_run(action))),
     ];
   }

@@ -4,6 +4,7 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/change_history.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/node/job_changes.hpp>
 
 namespace weir {
@@ -104,7 +105,10 @@ AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest
 
 void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
   api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms, .notes = change.step.notes};
-  if (!change.step.details.empty()) info.details = change.step.details;
+  if (!change.step.details.empty()) {
+    info.details = change.step.details;
+    info.controls = note_controls(change.step.details);
+  }
   if (job.live && change.step.autoscale.value_or(0) > 0) {
     info.message = job.live->advice.empty() ? "the job has too few metrics so far; try again in ten seconds" : job.live->advice;
   }

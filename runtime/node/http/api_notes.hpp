@@ -159,6 +159,7 @@ constexpr ApiNote kApiNotes[] = {
     {"BackfillChoices", "the user's choices for a backfill"},
     {"ChangeInfo.author", "the name of the request's access token; absent without one, and for changes that Weir makes itself"},
     {"ChangeRequest.rebuild", "with a bundle or a restart, the views and keyed sinks of a script to compute again from their tables"},
+    {"ChangeInfo.controls", "for a dry run: the phrases with which notes name a flag, each with the control that replaces it in a form"},
     {"ChangeInfo.details", "the notes of an upgrade as records"},
     {"Note", "one effect of an upgrade"},
     {"Note.code", "its kind, such as input_changed or result_incomplete; empty if the note is only for people"},
