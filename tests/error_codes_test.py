@@ -14,9 +14,12 @@ SOURCES = {
 }
 
 # This is a heuristic. It recognizes a message by the name of its variable.
-MESSAGE = r"(?:message|what(?=\()|error|failure|reason|why|note|note\.text|notice|warning|sentence|refusal|problem)_?(?:\(\)\)?)?"
+MESSAGE = (
+    r"(?:message|what(?=\()|error|failure|reason|why|note|(?:note|event)\.text|change\.what|notice|warning|sentence|refusal|problem"
+    r"|advice|fact|hint|obstacle|complaint|undone)_?(?:\(\)\)?)?"
+)
 SEARCHES = re.compile(
-    rf"""\b{MESSAGE}(?:\.|->)(?:r?find|starts_?[wW]ith|ends_?[wW]ith|includes|indexOf|match|matchAll)\((?!'\\?.'[,)])
+    rf"""\b{MESSAGE}(?:\.|->)(?:r?find|starts_?[wW]ith|ends_?[wW]ith|includes|indexOf|match|matchAll)\((?!'\\n'[,)])
        | \b{MESSAGE}\ [!=]==?\ ["'][^"']*\ [^"']*["']
        | ["']\ (?:not\ )?in\ (?:str\({MESSAGE}\)|{MESSAGE}\b)
        | \bre\.\w+\(.*\bstr\({MESSAGE}\)
@@ -24,31 +27,30 @@ SEARCHES = re.compile(
     re.VERBOSE,
 )
 CANDIDATE = re.compile(MESSAGE)  # much faster than SEARCHES
+PHRASE_SEARCH = re.compile(r"""[.>](?:r?find|starts_?[wW]ith|ends_?[wW]ith|includes|indexOf|replace)\(["'`][^"'`\n]*\w:? [-\w]""")
 ADAPTER = "runtime/wire/legacy/"
 ALLOWED = {  # the number of searches in each file
     # The messages of other software, which has no code for these cases.
-    "connectors/elasticsearch/responses.cpp": 4,
-    "connectors/kafka/client.cpp": 5,
+    "connectors/elasticsearch/responses.cpp": 5,
+    "connectors/kafka/client.cpp": 6,
     "connectors/lake/catalog/rest_authenticator.cpp": 2,
     "connectors/mysql/capture/capture.cpp": 1,
     "connectors/mysql/writing/table_writer.cpp": 4,
     "connectors/postgres/database/database_capture.cpp": 1,
     "connectors/redis/connection.cpp": 3,
     "operators/models/onnx_session.cpp": 2,
-    "operators/models/xgboost_model.cpp": 2,
+    "operators/models/xgboost_model.cpp": 3,
     "runtime/coordination/diagnosis/outage_causes.cpp": 1,
     # The payload of a record.
     "connectors/rows/builtin/socket_table.cpp": 1,
     "connectors/rows/formats/changelog_formats.cpp": 1,
-    # These shorten a message or recognize a repetition. They look for a position, a path or a name, and not for wording.
-    "connectors/formats/message_format.cpp": 1,
-    "connectors/kafka/partition_reader.cpp": 1,
-    "connectors/registry/json_schema.cpp": 1,
-    "connectors/rows/formats/row_faults.cpp": 1,
-    "runtime/cli/job_commands.cpp": 1,
-    "runtime/coordination/job/restart_policy.hpp": 2,
-    "runtime/dashboard/cluster/job.js": 1,
-    "runtime/sql/check/table_problems.cpp": 1,
+}
+OTHER_PHRASES = {
+    "connectors/lake/delta/delta_actions.cpp",  # a message of nlohmann/json
+    "connectors/rabbitmq/library.cpp",  # the broker's messages
+    "runtime/node/program/usage_text.cpp",  # the messages of CLI11
+    "runtime/shell/prompt/sql_prompt.cpp",  # a statement
+    "runtime/sql/backfill/held_rows.cpp",  # the stored name of a state
 }
 
 
@@ -70,10 +72,17 @@ class ErrorCodes(unittest.TestCase):
             'error.message == "the disk is full"',
             'if "updating" not in str(error):',
             're.sub(" at ", " near ", str(failure))',
+            "event.text.find('=')",
+            "warning.rfind(';')",
             "note.includes('is not known')",
             "/is full/.test(error.message)",
         ):
             self.assertRegex(line, SEARCHES)
+
+    def test_every_search_for_several_words_is_known(self) -> None:
+        """This check does not depend on the name of a variable."""
+        found = {name for name, text in SOURCES.items() if not name.startswith(ADAPTER) and PHRASE_SEARCH.search(text)}
+        self.assertEqual(found - ALLOWED.keys() - OTHER_PHRASES, set())
 
     def test_codes_are_unique_and_documented(self) -> None:
         codes = [code for text in SOURCES.values() for code in re.findall(r'constexpr ErrorCode \w+\{"(\w+)"\}', text)]
