@@ -72,13 +72,14 @@ struct HttpIngest {
   std::size_t max_request_bytes = 4 << 20;
   Duration key_retention = std::chrono::minutes(10);  // of idempotency keys; see receipts.hpp
   BadRowOptions errors = {};                          // Fail rejects the request, and the job continues
+  bool commit_despite_temporary_state = false;        // acknowledges rows that are only in the state of a job without a state directory
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<http::BodySource<T, http::IngestTransport>>(
         http::IngestTransport::Options{http::framing_of(format, codec), max_request_bytes, key_retention, errors}, format, codec);
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
-  static Acknowledges acknowledges() { return Acknowledges::Requests; }
+  Acknowledges acknowledges() const { return commit_despite_temporary_state ? Acknowledges::Progress : Acknowledges::Requests; }
 };
 
 }  // namespace weir

@@ -36,6 +36,8 @@ struct PostgresChanges {
   PostgresUnlogged unlogged = PostgresUnlogged::Fail;
   Duration check_every = kPostgresCheckEvery;
   std::string publication = {};  // if it does not have the name of the slot; tables are not added to one that exists
+  bool commit_despite_temporary_state =
+      false;  // advances the slot past changes that are only in the state of a job without a state directory
 
   std::unique_ptr<Source<Record>> make() const {
     const postgres::CapturedTable captured{table, start, identity, &value_type<T>()};
@@ -44,7 +46,10 @@ struct PostgresChanges {
     return std::make_unique<postgres::CaptureSource<Record>>(table, std::move(rows));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
-  Acknowledges acknowledges() const { return start == PostgresStart::Now ? Acknowledges::Always : Acknowledges::Never; }
+  Acknowledges acknowledges() const {
+    if (start != PostgresStart::Now) return Acknowledges::Never;
+    return commit_despite_temporary_state ? Acknowledges::Progress : Acknowledges::Always;
+  }
 };
 
 }  // namespace weir

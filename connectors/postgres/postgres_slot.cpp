@@ -9,7 +9,9 @@ PostgresSlot::PostgresSlot(Pipeline& pipeline, std::string name, const PostgresS
       name_(std::move(name)),
       options_(std::make_shared<postgres::CaptureOptions>(postgres::with_publication(
           {{options.connection, options.password}, options.slot, {}, options.errors, options.unlogged, options.check_every},
-          options.publication))) {}
+          options.publication))) {
+  options_->commit_despite_temporary_state = options.commit_despite_temporary_state;
+}
 
 std::uint32_t PostgresSlot::enlist(postgres::CapturedTable table) {
   std::vector<postgres::CapturedTable>& tables = options_->tables;

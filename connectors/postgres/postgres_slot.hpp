@@ -30,6 +30,7 @@ struct PostgresSlotOptions {
   PostgresUnlogged unlogged = PostgresUnlogged::Fail;
   Duration check_every = kPostgresCheckEvery;
   std::string publication = {};
+  bool commit_despite_temporary_state = false;
 };
 
 struct PostgresCaptureOptions {

@@ -9,9 +9,6 @@ bool is_acknowledging(const GraphNode& node) { return node.acknowledges != Ackno
 
 bool consumes_input(const GraphNode& node) { return is_acknowledging(node) && node.acknowledges != Acknowledges::Progress; }
 
-/// Clients would time out, and the retained log of a database would fill its disk.
-bool can_withhold(const GraphNode& source) { return source.acknowledges != Acknowledges::Requests && !source.transactional; }
-
 /// A function's state is not known before it is opened, but records can share some only if their routing brings them together.
 bool is_accumulating(const JobGraph& graph, NodeId id) {
   using enum Routing::Kind;
@@ -40,14 +37,30 @@ const GraphNode* first_fed_by(const JobGraph& graph, NodeId source, bool (*match
   return nullptr;
 }
 
+std::string temporary_state_advice(const GraphNode& source) {
+  const std::string advice = "; pass --state-dir, or ";
+  if (source.acknowledges == Acknowledges::Always && !source.transactional) return advice + "set 'acknowledge' = 'on-receipt'";
+  return advice + (source.acknowledges == Acknowledges::IfCheckpointed ? "for Kafka " : "") + "set 'scan.commit-despite-temporary-state' = 'true'";
+}
+
 }  // namespace
 
 bool acknowledges_input(const JobGraph& graph) { return std::ranges::any_of(graph.nodes, is_acknowledging); }
 
 Downstream find_downstream(const JobGraph& graph, NodeId source) {
   const GraphNode& node = graph.nodes[source];
-  const GraphNode* holder = consumes_input(node) && can_withhold(node) ? first_fed_by(graph, source, is_accumulating) : nullptr;
+  const GraphNode* holder = consumes_input(node) ? first_fed_by(graph, source, is_accumulating) : nullptr;
   return {holder != nullptr ? holder->name : "", first_fed_by(graph, source, keeps_earlier_rows) != nullptr};
+}
+
+void check_temporary_state(const JobGraph& graph) {
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    if (graph.nodes[id].acknowledges != Acknowledges::Requests) continue;
+    if (const GraphNode* holder = first_fed_by(graph, id, is_accumulating)) {
+      throw Failure("source '" + graph.nodes[id].name + "' would acknowledge rows that exist only in the temporary state of '" + holder->name +
+                    "' and are lost when the job ends" + temporary_state_advice(graph.nodes[id]));
+    }
+  }
 }
 
 std::optional<std::string> temporary_state_warning(const JobGraph& graph) {
@@ -55,12 +68,9 @@ std::optional<std::string> temporary_state_warning(const JobGraph& graph) {
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const GraphNode& source = graph.nodes[id];
     if (!consumes_input(source) || first_fed_by(graph, id, is_accumulating) == nullptr) continue;
-    const std::string cause = "source '" + source.name + "' feeds state that is temporary, so ";
-    if (!can_withhold(source))
-      return cause + "the rows in open windows, joins and aggregates are lost when the job ends; pass --state-dir to keep them";
-    warning = cause + "it acknowledges nothing while the job runs, and the next run reads the same input; pass --state-dir, or " +
-              (source.acknowledges == Acknowledges::Always ? "set 'acknowledge' = 'on-receipt'"
-                                                           : "for Kafka set 'scan.commit-despite-temporary-state' = 'true'");
+    warning = "source '" + source.name + "' feeds state that is temporary, so it acknowledges nothing while the job runs, " +
+              (source.transactional ? "the database retains its log, " : "") + "and the next run reads the same input" + temporary_state_advice(source);
+    if (source.transactional) break;  // this warning matters most
   }
   return warning;
 }

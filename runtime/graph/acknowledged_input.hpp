@@ -19,6 +19,9 @@ bool acknowledges_input(const JobGraph& graph);
 
 Downstream find_downstream(const JobGraph& graph, NodeId source);
 
+/// For a job with temporary checkpoints: throws Failure if clients would wait for acknowledgements that must be withheld.
+void check_temporary_state(const JobGraph& graph);
+
 /// For a job with temporary checkpoints: says what becomes of the input in its state, if that matters.
 std::optional<std::string> temporary_state_warning(const JobGraph& graph);
 

@@ -69,7 +69,7 @@ enum class Acknowledges : std::uint8_t {
   IfCheckpointed,
   Always,    // the server would stop sending otherwise, so the job needs checkpoints
   Requests,  // if checkpointed, and clients wait for it
-  Progress,  // if checkpointed, and only for other readers: the next run does not start there
+  Progress,  // if checkpointed, despite temporary state: the next run does not start there, or the user accepts the loss
 };
 
 struct CheckpointStorage;

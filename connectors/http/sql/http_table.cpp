@@ -155,7 +155,7 @@ class IngestConnector final : public TableConnector {
     if (ingest.max_request_bytes > kMaxIngestBytes) table.options.refuse("request.max-size", "must be at most 16 MB");
     if (table.name.find('/') != std::string::npos) throw TableError("its name is a segment of a URL's path, so it must not contain '/'");
     GraphNode node = message_source<http::IngestTransport>(table, {{payload}}, plan, [ingest](BadRows) { return ingest; });
-    node.acknowledges = Acknowledges::Requests;
+    node.acknowledges = table.options.enabled("scan.commit-despite-temporary-state") ? Acknowledges::Progress : Acknowledges::Requests;
     return node;
   }
 };

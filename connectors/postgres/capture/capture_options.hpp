@@ -79,6 +79,7 @@ struct CaptureOptions {
   bool is_trial = false;                         // it changes neither the slot nor the publication; see trial_slot.hpp
   UnreadChanges unread = UnreadChanges::Auto;
   bool feeds_lasting_rows = false;  // see Downstream
+  bool commit_despite_temporary_state = false;
 
   bool refuses_superseding() const { return unread == UnreadChanges::Fail || feeds_lasting_rows || !publication.empty(); }
   bool owns_slot() const { return !borrows_slot && !is_trial; }
@@ -87,7 +88,8 @@ struct CaptureOptions {
   bool starts_at_slot() const { return std::ranges::count(tables, PostgresStart::Now, &CapturedTable::start) > 0; }
   /// Without a snapshot, the next job starts where this one has left the slot, so the changes before that position are gone.
   Acknowledges acknowledges() const {
-    return starts_at_slot() && owns_slot() && !generates_slot && !drops_slot ? Acknowledges::Always : Acknowledges::Never;
+    if (!starts_at_slot() || !owns_slot() || generates_slot || drops_slot) return Acknowledges::Never;
+    return commit_despite_temporary_state ? Acknowledges::Progress : Acknowledges::Always;
   }
   const std::string& publication_name() const { return publication.empty() ? slot : publication; }
 };

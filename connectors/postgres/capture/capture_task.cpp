@@ -143,7 +143,18 @@ SourceConsistency CaptureTask::consistency() const {
   return split_ ? consistency_of(*progress_) : SourceConsistency::Copying;
 }
 
+/// A job that seems healthy must not fill the server's disk.
+void CaptureTask::limit_withheld_log() {
+  constexpr Lsn kMaxWithheldBytes = Lsn{1} << 30;  // PostgreSQL's default max_wal_size
+  const Lsn position = needed_from(*progress_);
+  if (withheld_from_ == 0) withheld_from_ = position;
+  if (position <= withheld_from_ + kMaxWithheldBytes) return;
+  throw PermanentFailure("replication slot '" + options_.slot + "' retains over 1 GB of WAL, because its changes are only in the job's temporary state; "
+      "run the job again with --state-dir or with 'scan.commit-despite-temporary-state' = 'true', or drop the slot");
+}
+
 void CaptureTask::on_snapshot(CheckpointId checkpoint) {
+  if (withholds_acknowledgements(*context_)) return limit_withheld_log();
   frozen_.add(checkpoint, needed_from(*progress_));
   last_ = context_->last_snapshot() ? checkpoint : 0;
 }

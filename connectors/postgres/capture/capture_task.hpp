@@ -46,6 +46,7 @@ class CaptureTask {
   ReadResult generate_slot();
   ReadResult borrow_generated_slot();
   void start();
+  void limit_withheld_log();
   void report(const CaptureStep::Notice& notice);
   void count(const std::string& metric);
 
@@ -58,6 +59,7 @@ class CaptureTask {
   std::int64_t count_ = 0;                         // of records
   PendingSnapshots<Lsn> frozen_;
   Lsn complete_ = 0;                    // in the newest complete checkpoint
+  Lsn withheld_from_ = 0;  // the first position that was not confirmed because the state is temporary
   CheckpointId last_ = 0;               // the checkpoint with which the job ends
   bool drops_slot_ = false;             // when the task ends
   bool stores_start_ = false;           // a checkpoint must precede the first row of the snapshot

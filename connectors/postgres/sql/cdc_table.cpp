@@ -71,6 +71,7 @@ postgres::CaptureOptions slot_options_of(const TableOptions& options, postgres::
     options.refuse("slot.name", "must have up to 63 lowercase letters, digits and underscores");
   capture.cleanup = std::make_shared<RunCleanup>();
   capture.drops_slot = options.enabled("debezium.slot.drop.on.stop");
+  capture.commit_despite_temporary_state = options.enabled("scan.commit-despite-temporary-state");
   if (options.is("slot.unread-changes", "fail")) capture.unread = postgres::UnreadChanges::Fail;
   if (options.is("slot.unread-changes", "discard")) capture.unread = postgres::UnreadChanges::Discard;
   if (capture.publication.empty() || !options.has(kMode)) return capture;
@@ -90,7 +91,7 @@ std::function<void(const std::string&)> generated_slot_dropper(const postgres::C
 
 /// The tables of a slot share one connection.
 void require_same_connection(const TableSpec& first, const TableSpec& other) {
-  for (const char* key : {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop", "slot.unread-changes",
+  for (const char* key : {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop", "slot.unread-changes", "scan.commit-despite-temporary-state",
                           "debezium.database.sslmode", "debezium.database.sslrootcert", "debezium.database.sslcert"}) {
     if (first.options.text(key) == other.options.text(key)) continue;
     other.options.refuse(

@@ -219,11 +219,12 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const bool uploads = !options.checkpoint_dir.empty();
   options.job.temporary_checkpoints = temporary && !uploads;
   if (temporary && !uploads && options.savepoint.empty()) cleanup.emplace(plan.graph);
+  if (options.job.temporary_checkpoints) check_temporary_state(plan.graph);
   check_run_options(plan, options);
   const auto log = make_log(name, options);
   options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
   options.job.inform = [log](const std::string& text) { log->info("{}", text); };
-  if (const auto warning = cleanup ? temporary_state_warning(plan.graph) : std::nullopt) options.job.warn(*warning);
+  if (const auto warning = options.job.temporary_checkpoints ? temporary_state_warning(plan.graph) : std::nullopt) options.job.warn(*warning);
   const OutputClaims claims(plan.graph);
   std::unique_ptr<CheckpointStore> store;
   if (!options.state_dir.empty()) {

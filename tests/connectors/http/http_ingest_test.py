@@ -103,6 +103,16 @@ class Embedded(IngestTest):
         self.assertEqual(self.started[-1].wait(SECONDS), 0)
         self.check_counts(numbers)
 
+    def test_rows_in_temporary_state_are_acknowledged_only_on_request(self):
+        script = self.folder / self.script_file()
+        script.write_text("SET 'execution.checkpointing.interval' = '1h';" + script.read_text())
+        words = ["sql", script.name, "--dashboard", self.environment["WEIR_NODE"], "--token-file=token"]
+        self.assertIn("exist only in the temporary state", self.weir(*words, status=1))
+        self.assertFalse((self.folder / "counts").exists())
+        script.write_text(script.read_text().replace("'1 MB'", "'1 MB', 'scan.commit-despite-temporary-state' = 'true'"))
+        self.wait_for(self.start(*words), lambda: self.post('{"n": 1}', "a")[0] == 200, "the acknowledgement")
+        self.stop_with([1])
+
     def test_a_request_is_taken_whole_or_not_at_all(self):
         self.resume()
         self.assertEqual(self.post('{"n": 1}\n{\n"n": 2}', "a"), (200, {"rows": 2, "duplicate": False}))

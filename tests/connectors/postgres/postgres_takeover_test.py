@@ -99,6 +99,23 @@ class Takeover(SlotTest):
         self.kill(job)
         self.assertIn('{"id":3}', "".join(file.read_text() for file in self.folder.glob("out/part-*")))
 
+    def test_changes_in_temporary_state_stay_in_the_slot(self):
+        def count(more):
+            job = self.follow(reading(DEBEZIUM + COMMITTED + more).replace("TABLE t;", "SELECT COUNT(*) FROM t;"))
+            self.wait_for(job, lambda: "[2]" in printed_by(job), "the count")
+            return job
+
+        leave_slot("INSERT INTO stock VALUES (3), (4)")
+        (end,) = database.run("SELECT pg_current_wal_lsn()")
+        before = server_state()
+        job = count("")
+        self.stop(job)
+        await_release(self)
+        self.assertIn("the database retains its log", printed_by(job))
+        self.assertEqual(server_state(), before)
+        job = count(", 'scan.commit-despite-temporary-state' = 'true'")
+        self.wait_for(job, lambda: database.run(f"SELECT 1 FROM pg_replication_slots WHERE confirmed_flush_lsn >= '{end}'"), "the slot")
+
     def test_a_snapshot_may_supersede_inserts(self):
         leave_slot("INSERT INTO stock VALUES (3)")
         self.assertEqual(self.first_rows(self.follow(reading(DEBEZIUM)), 3), ["+I[1]", "+I[2]", "+I[3]"])
