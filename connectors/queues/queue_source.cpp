@@ -103,6 +103,11 @@ std::unique_ptr<AnySplitReader> QueueSplit::open_split(const std::string& /*spli
     throw PermanentFailure("the job cannot restart after the preceding failure: the server would deliver every message again, and '" +
                            downstream_of(context).state_holder + "' would count it twice; run the job again, or pass --state-dir");
   }
+  // A bare SELECT looks harmless.
+  if (acknowledgements != Withheld && !reading_.consumes.empty() && downstream_of(context).has_select && context.attempt().attempt <= 1) {
+    warn(context.name(), "this SELECT consumes the messages that it reads from " + reading_.consumes +
+                             "; a trial run with --rows-to DIR, or a preview in the dashboard, leaves them there");
+  }
   inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, context);
   if (!context.checkpointed()) inbox_->expect_end();  // no snapshot announces it
   // Only a source description that lacks acknowledges() gets no checkpoints.

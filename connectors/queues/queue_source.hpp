@@ -28,6 +28,7 @@ struct QueueReading {
   QueueRecord record;  // only for a QueueSource
   BadRowOptions errors;
   Acknowledging acknowledging = Acknowledging::No;
+  std::string consumes = {};  // what reading empties, for messages: "the queue 'orders' of mq:5672"
 };
 
 class QueueInbox;

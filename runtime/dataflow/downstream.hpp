@@ -10,6 +10,7 @@ class OperatorContext;
 struct Downstream {
   std::string state_holder = {};  // an operator whose state needs the input that the source would acknowledge; empty: none
   bool has_lasting_rows = false;  // a sink keeps the rows of earlier jobs until it receives their deletion
+  bool has_select = false;        // a sink prints the result of a bare SELECT
 };
 
 Downstream downstream_of(const OperatorContext& source);

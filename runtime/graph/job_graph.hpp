@@ -105,6 +105,7 @@ struct GraphNode {
 
   Acknowledges acknowledges = Acknowledges::Never;  // of a source
   bool accumulates = false;                         // of an operator: it keeps its input for later results, if that is grouped
+  bool prints_select = false;                       // of a sink: it prints the result of a bare SELECT
 
   std::shared_ptr<const KeyedSink> keyed = {};  // see keyed_sinks.hpp; shared by the copies of the graph
 };

@@ -75,10 +75,11 @@ class QueueConnector : public TableConnector {
     QueueScan scan = scan_of_(table);
     if (plan.is_trial && scan.browse) {
       scan.connect = scan.browse;
+      scan.consumes.clear();
       scan.acknowledging = Acknowledging::OnReceipt;
     }
     GraphNode node = message_source<QueueSplit>(table, {{scan.payload}, scan.metadata}, plan, [scan](BadRows bad_rows) {
-      return QueueReading{scan.queue, scan.connect, {}, {bad_rows}, scan.acknowledging};
+      return QueueReading{scan.queue, scan.connect, {}, {bad_rows}, scan.acknowledging, scan.consumes};
     });
     node.rereadable = scan.rereadable;
     node.acknowledges = acknowledges_of(scan.acknowledging);

@@ -48,20 +48,6 @@ bool has_several_watermarks(const RelationPtr& sink) {
   return std::ranges::count_if(inputs_first({sink}), has_watermark) > 1;
 }
 
-/// A bare SELECT looks harmless, but removes what it reads from a queue.
-std::vector<Notice> consumption_notices(const RelationPtr& select) {
-  std::vector<Notice> notices;
-  for (const RelationPtr& relation : inputs_first({select})) {
-    const auto* scan = dynamic_cast<const Scan*>(relation.get());
-    if (scan == nullptr || scan->table().reading.consumes.empty()) continue;
-    // A database keeps its rows, and posted rows are addressed to this job.
-    if (scan->table().reading.transactional || scan->table().table.connected.connector() == "http-ingest") continue;
-    notices.push_back({select->location(), "this SELECT consumes the messages that it reads from " + scan->table().reading.consumes +
-                                               "; a trial run with --rows-to DIR, or a preview in the dashboard, leaves them there"});
-  }
-  return notices;
-}
-
 /// `builder` must have built the sinks.
 std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& builder) {
   constexpr std::size_t kLongestText = 400;  // bytes, as in EXPLAIN
@@ -170,7 +156,6 @@ void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, 
       at_location(query.location, [&] { return bind_printed(binder.bind_query(query), query.location, settings, parts_->connectors); }),
       settings);
   parts_->record_functions(catalog);
-  if (!parts_->connectors.trial) std::ranges::move(consumption_notices(parts_->plan.sinks.back()), std::back_inserter(parts_->notices));
 }
 
 void JobPlanner::add_printed(const RelationPtr& rows, const ScriptSettings& settings) {

@@ -171,6 +171,7 @@ RowStream Sink::build(GraphBuilder& builder) const {
   const bool changes = plan.changes != rows::RowChanges::Appends;
   if (changes && !key.empty()) plan.updates = keyed_updates_of(inputs().front(), grouped_by(stream, key).partitioned_by);
   GraphNode node = sink_node(table_->table.connected, plan);
+  node.prints_select = table_->prints;
   RowInput in = forwarded(stream);
   const bool is_by_key = !key.empty() && !table_->writing.takes_any && (changes || takes_upserts);
   if (node.keyed || (node.parallelism != 1 && is_by_key)) in = grouped_by(stream, key);

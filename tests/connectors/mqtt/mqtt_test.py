@@ -169,9 +169,13 @@ class Sessions(TrialTest):
                 job.terminate()
                 self.assertEqual(job.wait(SECONDS), 0)
                 self.assertIn("it acknowledges nothing", printed_by(job))
+                self.assertNotIn("SELECT consumes", printed_by(job))
                 self.assertEqual(broker.acknowledged_by("held"), 0)
+        for query in "SELECT * FROM t LIMIT 0", "EXPLAIN SELECT * FROM t":
+            self.assertNotIn("SELECT consumes", self.sql(table + query))
         job = self.follow(table + "SELECT * FROM t")
         self.wait_for(job, lambda: broker.acknowledged_by("held") == 50, "the acknowledgements of a copy")
+        self.assertIn("SELECT consumes", printed_by(job))
 
     def test_messages_in_stored_state_are_acknowledged(self):
         broker.subscribe("stored", "stored")
