@@ -59,6 +59,7 @@ class WriteSink : public ContextOperator {
  public:
   explicit WriteSink(std::unique_ptr<SinkWriter<T>> writer) : writer_(std::move(writer)) {}
 
+  void check_start(const StartCheck& check) override { writer_->check_start(check); }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     writer_->open(context);

@@ -21,6 +21,7 @@
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/tcp_socket.hpp>
 #include <weir/dataflow/sink_feedback.hpp>
+#include <weir/dataflow/start_check.hpp>
 
 namespace weir {
 
@@ -82,5 +83,7 @@ struct PublisherContext {
 
 /// Connects and checks that the table or topic exists. Should give up within eight seconds.
 using ConnectPublisher = std::function<std::unique_ptr<Publisher>(const PublisherContext&)>;
+/// The part of that which changes nothing; see start_check.hpp.
+using CheckTarget = std::function<void(const StartCheck&, const StopSignal&)>;
 
 }  // namespace weir

@@ -185,6 +185,10 @@ StagedSink::StagedSink(StagingOptions options) : options_(std::move(options)) {
 
 StagedSink::~StagedSink() = default;
 
+void StagedSink::check_start(const StartCheck& check) const {
+  if (options_.check_start) options_.check_start(check, StopSignal());
+}
+
 void StagedSink::open(OperatorContext& context) {
   context_ = &context;
   StagedTable& table = context.state().declare(kRowsTable, std::make_unique<StagedTable>(context.state().scope()));

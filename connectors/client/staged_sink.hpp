@@ -54,6 +54,7 @@ struct StagingOptions {
   /// In place of encode(), for a sink that writes event times.
   std::function<void(std::string& rows, const void* record, EventTime time)> encode_timed = {};
   Publishing publishing = Publishing::AfterCheckpoint;
+  CheckTarget check_start = {};
 };
 
 /// A StagedWriter without its record type. Lives in the task's thread.
@@ -64,6 +65,7 @@ class StagedSink {
   StagedSink(const StagedSink&) = delete;
   StagedSink& operator=(const StagedSink&) = delete;
 
+  void check_start(const StartCheck& check) const;
   void open(OperatorContext& context);
   void add(const void* record, EventTime time = EventTime::min());
   void end_batch();
@@ -102,6 +104,7 @@ class StagedWriter final : public SinkWriter<T> {
  public:
   explicit StagedWriter(StagingOptions options) : sink_(std::move(options)) {}
 
+  void check_start(const StartCheck& check) override { sink_.check_start(check); }
   void open(OperatorContext& context) override { sink_.open(context); }
   void write(Batch<T>& batch) override {
     for (std::size_t i = 0; const T& record : batch.records) sink_.add(&record, batch.times[i++]);

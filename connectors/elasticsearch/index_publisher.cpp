@@ -107,7 +107,8 @@ StagingOptions index_staging(const IndexTarget& target, const BadRowOptions& err
           .errors = errors,
           .place = "index '" + target.index + "'",
           .describe = [](std::string_view rows, const std::string& /*layout*/) { return describe_action(rows); },
-          .check = check_action};
+          .check = check_action,
+          .check_start = [target](const StartCheck&, const StopSignal& stop) { const SearchClient client(target.cluster, stop); }};
 }
 
 }  // namespace weir::elasticsearch

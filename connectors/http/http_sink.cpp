@@ -50,6 +50,9 @@ RequestStager::RequestStager(HttpSink sink, Framing::Kind framing) : sink_(std::
 StagingOptions RequestStager::staging() const {
   StagingOptions options;
   options.connect = request_publisher(sink_);
+  options.check_start = [connect = options.connect](const StartCheck& check, const StopSignal& stop) {
+    connect({stop, check.context.name(), {}});
+  };
   options.buffer_bytes = sink_.buffer_bytes;
   options.errors = sink_.errors;
   options.place = url_origin(sink_.endpoint.url);

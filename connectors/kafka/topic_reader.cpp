@@ -50,6 +50,15 @@ TopicReader::TopicReader(KafkaReading reading)
 
 TopicReader::~TopicReader() = default;
 
+void TopicReader::check_server(const StartCheck& check) const {
+  const bool is_fresh = check.kind == StartCheck::Kind::Fresh;
+  KafkaClient client(KafkaClient::Role::Reader, reading_.cluster, {});
+  const auto found = choice_.find(client, is_fresh ? kFirstPatience : kPatience);
+  if (!found && client.refused()) throw PermanentFailure(found.error().message);
+  if (!found) throw Failure(found.error().message);
+  if (is_fresh) choice_.require_in(*found, reading_.cluster.brokers);
+}
+
 void TopicReader::begin(OperatorContext& context, std::vector<std::string> known) {
   context_ = &context;
   take_known(context, known);

@@ -35,6 +35,7 @@ class TopicReader : public LogSplits, public CheckpointListener, public Retained
   TopicReader(const TopicReader&) = delete;
   TopicReader& operator=(const TopicReader&) = delete;
 
+  void check_server(const StartCheck& check) const;
   void begin(OperatorContext& context, std::vector<std::string> known) override;
   std::uint64_t number_of(const std::string& split) const override { return choice_.turn_of(split); }
   SplitPosition start_of(const std::string& split) const override;

@@ -52,6 +52,7 @@ class LakeSinkWriter final : public SinkWriter<T> {
  public:
   explicit LakeSinkWriter(const lake::TableSink& sink) : writer_(lake::self_committing_writer(sink)) {}
 
+  void check_start(const StartCheck& check) override { writer_->check_start(check); }
   void open(OperatorContext& context) override { writer_->open(context); }
   void write(Batch<T>& batch) override { writer_->process(batch.type().copy(batch), 0); }
   bool accepts() const override { return writer_->accepts(0); }

@@ -5,6 +5,7 @@
 //   static constexpr std::size_t kConcurrentSplits                  these three answer for those of AnySource
 //   std::vector<std::string> splits()
 //   std::optional<Duration> discovery_interval() const
+//   void check_server(const StartCheck&)                            optional; see start_check.hpp
 //   Origin origin_of(split) const
 //   std::unique_ptr<AnySplitReader> open_split(split, from, std::unique_ptr<Decoder>, context)
 //
@@ -23,6 +24,9 @@ class TransportSource : public Base, public Transport {
  public:
   using Transport::Transport;
 
+  void check_start(const StartCheck& check) final {
+    if constexpr (requires(Transport& transport) { transport.check_server(check); }) this->check_server(check);
+  }
   std::vector<std::string> discover() final { return this->splits(); }
   std::optional<Duration> rediscover() const final { return this->discovery_interval(); }
   std::size_t concurrent_splits() const final { return Transport::kConcurrentSplits; }

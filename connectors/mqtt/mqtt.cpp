@@ -191,7 +191,10 @@ class TopicOutput final : public QueueOutput {
 ConnectQueueInput subscriber(Subscription subscription) {
   if (subscription.client_id.empty())
     throw PermanentFailure("MQTT: set .client_id to a name of this source's own, under which the broker keeps its messages");
-  return [subscription = std::move(subscription)](const QueueStart& start) { return std::make_unique<Subscriber>(subscription, start); };
+  const auto check = [server = subscription.server](const StopSignal& stop) { const Connection without_session(server, {}, stop); };
+  return ConnectConsumingInput{
+      [subscription = std::move(subscription)](const QueueStart& start) { return std::make_unique<Subscriber>(subscription, start); },
+      check};
 }
 
 ConnectQueueInput browser(const Subscription& subscription) {

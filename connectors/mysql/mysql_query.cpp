@@ -14,6 +14,8 @@ class StreamedQuery final : public relational::Query {
 
   std::optional<std::string> parse(const Tuple& tuple, void* record) override { return parse_(tuple, record); }
 
+  void check_login(const StopSignal& stop) const override { const Connection server(options_.server, stop); }
+
   void run(const Output& output) override {
     Connection server(options_.server, output.stop);
     output.connected(server.title());

@@ -114,13 +114,21 @@ StagingOptions MySqlTable::staging_of_rows(const ValueType& row, const mysql::Va
                         path = mysql::TablePath::parse(markers, writing.table.database)](const PublisherContext& context) {
     return std::make_unique<mysql::TablePublisher>(address, writing, path, context);
   };
+  const auto check_start = [address = server, writing](const StartCheck& check, const StopSignal& stop) {
+    MySqlServer login = address;
+    if (check.kind == StartCheck::Kind::Deferred) login.database.clear();
+    mysql::Connection connection(login, stop, mysql::Connection::Access::Write);
+    // The writer compares the columns. Even an INSERT without rows could reach the binary log.
+    if (check.kind != StartCheck::Kind::Deferred) const mysql::TableWriter writer(connection, writing);
+  };
   return {.encode = [&row](std::string& rows, const void* record) { mysql::stage_row(rows, mysql::StagedAction::Write, row, record); },
           .connect = connect,
           .buffer_bytes = buffer_bytes,
           .errors = errors,
           .place = "table '" + table + "'",
           .describe = mysql::describe_staged_row,
-          .layout = mysql::pack_layout(writing.layout)};
+          .layout = mysql::pack_layout(writing.layout),
+          .check_start = check_start};
 }
 
 StagingOptions MySqlTable::staging_of_changes(const ChangeSides& sides) const {

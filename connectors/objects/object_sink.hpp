@@ -40,6 +40,7 @@ class ObjectParts {
 
   /// Replaces the format's header. Call it before the first write().
   void set_header(std::string header) { header_ = std::move(header); }
+  void check_store() const { writing_.server.check(writing_.directory); }
   void open(OperatorContext& context);
   void write(const std::string& partition, const void* record);
   /// In place of write(): a part of exactly these bytes.
@@ -86,6 +87,7 @@ class ObjectWriter final : public SinkWriter<T> {
   ObjectWriter(ObjectWriting writing, Partition partition)
       : parts_(std::move(writing), value_type<T>()), partition_(std::move(partition)) {}
 
+  void check_start(const StartCheck& /*check*/) override { parts_.check_store(); }
   void open(OperatorContext& context) override { parts_.open(context); }
   void write(Batch<T>& batch) override {
     for (std::size_t i = 0; i < batch.records.size(); ++i) {

@@ -51,6 +51,7 @@ class ObjectSplits : public LogSplits {
 
  protected:
   const ObjectReading& reading() const { return reading_; }
+  void check_store() const { reading_.server.check(reading_.path); }
   std::vector<std::string> found();
   /// By the last listing, in bytes as they are stored.
   SplitLag unread_bytes(const std::string& split, const SplitPosition& at) const;
@@ -78,6 +79,7 @@ class TypedObjects final : public Source<T>, public ObjectSplits {
  public:
   using ObjectSplits::ObjectSplits;
 
+  void check_start(const StartCheck& /*check*/) override { check_store(); }
   std::vector<std::string> discover() override { return found(); }
   std::optional<Duration> rediscover() const override { return reading().look_every; }
   std::size_t concurrent_splits() const override { return reading().side_by_side; }

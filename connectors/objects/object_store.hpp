@@ -101,6 +101,12 @@ struct ObjectServer {
   /// Sends nothing yet. The signal must outlive the store.
   std::function<std::unique_ptr<ObjectStore>(const StopSignal&)> open;
   std::string not_in_names = {};  // characters that the store refuses in a folder's name
+
+  /// Calls ObjectStore::check() on a connection of its own.
+  void check(const std::string& prefix) const {
+    const StopSignal stop;
+    open(stop)->check(prefix);
+  }
 };
 
 }  // namespace weir

@@ -9,6 +9,7 @@ class ObjectPartStore final : public PartStore {
  public:
   explicit ObjectPartStore(ObjectWriting writing) : parts_(std::move(writing), value_type<std::string>()) {}
 
+  void check_store() const override { parts_.check_store(); }
   ParquetField open(OperatorContext& context, ParquetField schema) override {
     parts_.open(context);
     return schema;

@@ -14,6 +14,8 @@ namespace weir {
 class PartStore {
  public:
   virtual ~PartStore() = default;
+  /// For SinkWriter::check_start().
+  virtual void check_store() const {}
   /// Returns the schema to write with: the given one, to which a table may add field ids and constraints.
   virtual ParquetField open(OperatorContext& context, ParquetField schema) = 0;
   virtual void add(const std::string& partition, const EncodedParquet& file) = 0;
@@ -59,6 +61,7 @@ class ParquetParts {
 
   PartStore& store() const { return *store_; }
   const ParquetField& schema() const { return options_.schema; }
+  void check_store() const { store_->check_store(); }
   void open(OperatorContext& context) { options_.schema = store_->open(context, options_.schema); }
   void write(const ParquetColumn& rows, const PartitionOf& partition_of);
   void close_all();
@@ -83,6 +86,7 @@ class ParquetSinkWriter final : public SinkWriter<T> {
   ParquetSinkWriter(ParquetParts::Options options, std::unique_ptr<PartStore> store, Write write)
       : parts_(std::move(options), std::move(store)), write_(std::move(write)) {}
 
+  void check_start(const StartCheck& /*check*/) override { parts_.check_store(); }
   void open(OperatorContext& context) override { parts_.open(context); }
   void write(Batch<T>& batch) override { write_(batch, parts_); }
   bool accepts() const override { return parts_.store().accepts(); }

@@ -72,6 +72,9 @@ class ParquetSource : public Base, public Place {
   ParquetSource(typename Place::Options options, ParquetField wanted)
       : Place(std::move(options)), task_(std::make_shared<typename Split::Task>(typename Split::Task{std::move(wanted)})) {}
 
+  void check_start(const StartCheck& /*check*/) override {
+    if constexpr (!Place::kIsLocal) this->check_store();
+  }
   std::vector<std::string> discover() override { return this->found(); }
   std::string own_name(std::string split) const override { return Place::kIsLocal ? absolute_name(split) : split; }
   std::optional<Duration> rediscover() const override { return this->reading().look_every; }

@@ -16,6 +16,8 @@ class ServerQuery final : public relational::Query {
   void open(OperatorContext& context) override { lock_wait_.emplace(options_.server, context); }
   std::optional<std::string> parse(const Tuple& tuple, void* record) override { return parser_.parse(tuple, record); }
 
+  void check_login(const StopSignal& stop) const override { const Connection server(options_.server, stop); }
+
   void run(const Output& output) override {
     Connection server(options_.server, output.stop);
     output.connected(server.title());

@@ -23,6 +23,13 @@ bool has_field(const RowLayout& layout, const std::string& name) {
   return std::ranges::count(layout.fields, name, &postgres::FieldShape::name) > 0;
 }
 
+/// Finds what is missing before a checkpoint has rows that cannot be written.
+void try_empty_write(postgres::Connection& server, const PostgresTable& sink, const RowLayout& layout) {
+  server.run(postgres::begin_writing());
+  postgres::TableWriter(server, {sink.table, sink.key, layout, postgres::columns_of(server, sink.table)}).try_without_rows();
+  server.run("ROLLBACK");
+}
+
 class TablePublisher final : public postgres::SessionTable {
  public:
   TablePublisher(PostgresTable options, RowLayout layout, const PublisherContext& context)
@@ -35,11 +42,7 @@ class TablePublisher final : public postgres::SessionTable {
         sink_(context.sink) {
     server_.find_table(options_.table);
     require_markers();
-    // Finds what is missing before a checkpoint has rows that cannot be written.
-    server_.run(postgres::begin_writing());
-    postgres::TableWriter(server_, {options_.table, options_.key, layout_, postgres::columns_of(server_, options_.table)})
-        .try_without_rows();
-    server_.run("ROLLBACK");
+    try_empty_write(server_, options_, layout_);
     session_.add(*this);
   }
 
@@ -230,6 +233,12 @@ StagingOptions PostgresTable::staging_of_rows(const ValueType& row) const {
   const auto connect = [*this, layout](const PublisherContext& context) {
     return std::make_unique<TablePublisher>(*this, layout, context);
   };
+  const auto check_start = [*this, layout](const StartCheck& check, const StopSignal& stop) {
+    postgres::Connection server({connection, password, key_password}, stop, postgres::Connection::Mode::Transactions);
+    if (check.kind == StartCheck::Kind::Deferred) return;
+    server.find_table(table);
+    try_empty_write(server, *this, layout);
+  };
   const std::string own = postgres::layout_text(layout);
   const auto describe = [layout, own](std::string_view rows, const std::string& staged) {
     return staged.empty() || staged == own ? postgres::describe_row(rows, layout)
@@ -241,7 +250,8 @@ StagingOptions PostgresTable::staging_of_rows(const ValueType& row) const {
           .errors = errors,
           .place = "table '" + table + "'",
           .describe = describe,
-          .layout = own};
+          .layout = own,
+          .check_start = check_start};
 }
 
 StagingOptions PostgresTable::staging_of_changes(const ValueType& change) const {

@@ -74,4 +74,12 @@ struct QueueStart {
 
 using ConnectQueueInput = std::function<std::unique_ptr<QueueInput>(const QueueStart&)>;
 
+/// A ConnectQueueInput whose connection takes messages or a session from other readers, with a check that does neither (start_check.hpp).
+struct ConnectConsumingInput {
+  ConnectQueueInput connect;
+  std::function<void(const StopSignal&)> check;
+
+  std::unique_ptr<QueueInput> operator()(const QueueStart& start) const { return connect(start); }
+};
+
 }  // namespace weir

@@ -119,6 +119,7 @@ StageMessage message_stager(std::string topic, const QueueRecord& record, messag
 }
 
 StagingOptions confirmed_staging(QueueWriting writing) {
+  auto check_start = [connect = writing.connect](const StartCheck&, const StopSignal& stop) { connect(stop); };
   // The copies of this function own what its publishers borrow, one after the other.
   auto connect = [connect = std::move(writing.connect), sending = std::make_shared<Sending>()](const PublisherContext& context) {
     return std::make_unique<ConfirmedPublisher>(connect, *sending, context.stop);
@@ -139,7 +140,8 @@ StagingOptions confirmed_staging(QueueWriting writing) {
                          .errors = std::move(writing.errors),
                          .place = std::move(writing.place),
                          .describe = describe_message,
-                         .check = std::move(check)};
+                         .check = std::move(check),
+                         .check_start = std::move(check_start)};
   await_encoder(options, encoder);
   return options;
 }

@@ -87,6 +87,12 @@ QueueSplit::QueueSplit(QueueReading reading) : reading_(std::move(reading)) {}
 
 QueueSplit::~QueueSplit() = default;
 
+void QueueSplit::check_server(const StartCheck& check) const {
+  const StopSignal stop;
+  if (const auto* consuming = reading_.connect.target<ConnectConsumingInput>()) consuming->check(stop);
+  else if (reading_.acknowledging == Acknowledging::No) reading_.connect({stop, check.context.name(), std::nullopt});
+}
+
 void QueueSplit::begin(OperatorContext& context, std::vector<std::string>) {
   if (queue().empty()) throw PermanentFailure("no queue, stream, channel or topic is named to read from");
   context_ = &context;

@@ -42,6 +42,7 @@ class QueueSplit : public LogSplits, public CheckpointListener, public OptionalA
   explicit QueueSplit(QueueReading reading);
   ~QueueSplit() override;
 
+  void check_server(const StartCheck& check) const;
   void begin(OperatorContext& context, std::vector<std::string> known) override;
   std::uint64_t number_of(const std::string&) const override { return 0; }
   SplitPosition start_of(const std::string&) const override { return {}; }

@@ -317,10 +317,17 @@ class ExchangeOutput final : public QueueOutput {
 }  // namespace
 
 ConnectQueueInput consumer(VirtualHost host, std::string queue, Acknowledging acknowledging) {
-  return [host = std::move(host), queue = std::move(queue), acknowledging](const QueueStart& start) -> std::unique_ptr<QueueInput> {
+  const auto check = [host, queue](const StopSignal& stop) {
+    Connection connection(host.server, host.name, stop);
+    amqp_queue_declare(connection.state(), kChannel, name_bytes(queue), /*passive=*/1, 0, 0, 0, amqp_empty_table);
+    connection.check_answer();
+  };
+  const auto connect = [host = std::move(host), queue = std::move(queue),
+                        acknowledging](const QueueStart& start) -> std::unique_ptr<QueueInput> {
     if (acknowledging == Acknowledging::No) return std::make_unique<StreamConsumer>(host, queue, start);
     return std::make_unique<QueueConsumer>(host, queue, start);
   };
+  return ConnectConsumingInput{connect, check};
 }
 
 }  // namespace rabbitmq

@@ -17,7 +17,11 @@ StagingOptions scripted_staging(const Writing& writing, std::function<void(std::
           .errors = writing.errors,
           .place = writing.place,
           .record = writing.record,
-          .describe = [](std::string_view rows, const std::string&) { return describe_command(rows); }};
+          .describe = [](std::string_view rows, const std::string&) { return describe_command(rows); },
+          .check_start =
+              [writing](const StartCheck& check, const StopSignal& stop) {
+                connect_by_script(writing.database, writing.stream, {stop, check.context.name(), {}});
+              }};
 }
 
 void stage_words(std::string& rows, std::initializer_list<std::string_view> words) {

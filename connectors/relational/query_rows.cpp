@@ -20,6 +20,10 @@ class QueryRows final : public Rows {
  public:
   QueryRows(std::unique_ptr<Query> query, const BadRowOptions& errors) : query_(std::move(query)), errors_(errors) {}
 
+  void check_start(const StartCheck& check) override {
+    if (check.kind == StartCheck::Kind::Fresh) query_->check_login(StopSignal());
+  }
+
   void open(const std::string&, const SplitPosition& from, OperatorContext& context) override {
     source_ = context.name();
     query_->open(context);

@@ -21,6 +21,8 @@ class Query {
   };
 
   virtual ~Query() = default;
+  /// Only connects; see start_check.hpp.
+  virtual void check_login(const StopSignal& /*stop*/) const {}
   /// These two are called on the task's thread. The second is a ParseTuple.
   virtual void open(OperatorContext& /*context*/) {}
   virtual std::optional<std::string> parse(const Tuple& tuple, void* record) = 0;

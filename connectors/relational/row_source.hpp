@@ -13,6 +13,8 @@ namespace weir::relational {
 class Rows {
  public:
   virtual ~Rows() = default;
+  /// See start_check.hpp.
+  virtual void check_start(const StartCheck&) {}
   /// Called in every task.
   virtual void declare_state(OperatorContext&) {}
   virtual void open(const std::string& split, const SplitPosition& from, OperatorContext& context) = 0;
@@ -32,6 +34,7 @@ class RowSource : public Source<T>, public LogSplits, public CheckpointListener 
  public:
   RowSource(std::string split, std::unique_ptr<Rows> rows) : split_(std::move(split)), rows_(std::move(rows)) {}
 
+  void check_start(const StartCheck& check) override { rows_->check_start(check); }
   /// The split keeps the name that it has in the checkpoint. Whether the source still reads the same is for the rows to find out.
   void begin(OperatorContext& context, std::vector<std::string> known) override {
     if (!known.empty()) split_ = std::move(known.front());

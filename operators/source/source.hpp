@@ -23,6 +23,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   explicit ReadSplits(std::unique_ptr<AnySource> source);
   ~ReadSplits() override;
 
+  void check_start(const StartCheck& check) override { source_->check_start(check); }
   void open(OperatorContext& context) override;
   Poll poll(std::size_t max_records) override;
   void before_snapshot(CheckpointId checkpoint) override;

@@ -15,6 +15,7 @@
 
 #include <weir/dataflow/element.hpp>
 #include <weir/dataflow/operator_metrics.hpp>
+#include <weir/dataflow/start_check.hpp>
 #include <weir/state/operator_state.hpp>
 
 namespace weir {
@@ -127,6 +128,8 @@ class Operator {
   virtual bool opens_ahead() const { return false; }
   /// Whether it may be opened without state and without a task, only to learn what state it declares.
   virtual bool opens_dry() const { return opens_ahead(); }
+  /// See start_check.hpp.
+  virtual void check_start(const StartCheck&) {}
   /// Of an operator that was opened ahead: its state is now that of a later checkpoint. Emits nothing.
   virtual void catch_up() {}
 

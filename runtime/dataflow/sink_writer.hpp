@@ -18,6 +18,8 @@ template <class T>
 class SinkWriter {
  public:
   virtual ~SinkWriter() = default;
+  /// See start_check.hpp.
+  virtual void check_start(const StartCheck&) {}
   /// Declares state, restores what was staged.
   virtual void open(OperatorContext&) {}
   virtual void write(Batch<T>& batch) = 0;

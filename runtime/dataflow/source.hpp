@@ -100,6 +100,8 @@ class AnySource {
   /// For the source's lag: of a split that has no reader, or whose reader does not know. Asked about once a second while somebody looks at
   /// the job; it neither waits for a server nor throws.
   virtual SplitLag split_lag_at(const std::string& /*split*/, const SplitPosition&) const { return {}; }
+  /// See start_check.hpp.
+  virtual void check_start(const StartCheck&) {}
 
   virtual const RecordType& any_type() const = 0;
   virtual std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) = 0;

@@ -125,12 +125,13 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
 
 }  // namespace
 
-MirrorWriterPtr make_database_mirror(const ConnectTarget& connect, const MirrorPolicy& policy, std::size_t buffer_bytes) {
+MirrorWriterPtr make_database_mirror(const ConnectTarget& connect, const MirrorPolicy& policy, std::size_t buffer_bytes,
+                                     const CheckTarget& check) {
   const auto log = std::make_shared<SchemaChangeLog>(policy.schema_changes);
   const auto publisher = [connect, policy, log](const PublisherContext& context) {
     return std::make_unique<MirrorPublisher>(connect(context), policy, log, context.sink);
   };
-  return make_mirror_writer({.encode = stage_mirrored, .connect = publisher, .buffer_bytes = buffer_bytes}, log);
+  return make_mirror_writer({.encode = stage_mirrored, .connect = publisher, .buffer_bytes = buffer_bytes, .check_start = check}, log);
 }
 
 }  // namespace weir::databases

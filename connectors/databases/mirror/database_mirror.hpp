@@ -13,6 +13,7 @@ namespace weir::databases {
 /// Creates the database and the mirror's own tables if they are missing.
 using ConnectTarget = std::function<std::unique_ptr<TargetDatabase>(const PublisherContext&)>;
 
-MirrorWriterPtr make_database_mirror(const ConnectTarget& connect, const MirrorPolicy& policy, std::size_t buffer_bytes);
+MirrorWriterPtr make_database_mirror(const ConnectTarget& connect, const MirrorPolicy& policy, std::size_t buffer_bytes,
+                                     const CheckTarget& check = {});
 
 }  // namespace weir::databases

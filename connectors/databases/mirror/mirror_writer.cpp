@@ -13,6 +13,7 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
   MirrorWriter(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener)
       : log_(std::move(log)), listener_(std::move(listener)), sink_(std::move(staging)) {}
 
+  void check_start(const StartCheck& check) override { sink_.check_start(check); }
   void open(OperatorContext& context) override {
     context_ = &context;
     stored_ = &context.state().list<std::string>("source tables", ChunkKind::Union);

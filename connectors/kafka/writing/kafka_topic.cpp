@@ -111,6 +111,14 @@ StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
                              codec,
                              key_codec};
   const auto connect = [writing](const PublisherContext& context) { return connect_to_topic(writing, context); };
+  // A missing topic is no error yet, because the cluster may create it.
+  const auto check_start = [cluster = writing.cluster](const StartCheck&, const StopSignal&) {
+    constexpr Duration kTimeout{8'000};  // as for connecting
+    KafkaClient client(KafkaClient::Role::Writer, cluster, {});
+    const auto topics = client.topics(kTimeout);
+    if (!topics && client.refused()) throw PermanentFailure(topics.error().message);
+    if (!topics) throw Failure(topics.error().message);
+  };
   const auto describe = [topic = topic](std::string_view rows, const std::string& layout) {
     return describe_staged(topic, staged_message_at(rows, 0, layout));
   };
@@ -123,7 +131,8 @@ StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
           .describe = describe,
           .check = message_check(*this, known, layout),
           .layout = layout,
-          .publishing = once ? Publishing::AfterCheckpoint : Publishing::AtOnce};
+          .publishing = once ? Publishing::AfterCheckpoint : Publishing::AtOnce,
+          .check_start = check_start};
 }
 
 }  // namespace weir

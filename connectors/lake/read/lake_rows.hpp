@@ -17,6 +17,7 @@ class TypedLakeSource final : public Source<T>, public lake::TableSource {
   explicit TypedLakeSource(lake::TableReading reading)
       : TableSource(std::move(reading), lake::record_decoder(parquet_schema(value_type<T>()), add_record)) {}
 
+  void check_start(const StartCheck& check) override { check_table(check); }
   std::vector<std::string> discover() override { return splits(); }
   std::unique_ptr<SplitReader<T>> open(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {
     return std::make_unique<Records>(open_reader(from, context));

@@ -83,6 +83,11 @@ class TableSource::Reader final : public AnySplitReader {
   std::optional<Feed<CursorItem>> feed_;
 };
 
+void TableSource::check_table(const StartCheck& check) const {
+  const StopSignal stop;
+  if (check.kind != StartCheck::Kind::Deferred) reading_.open_scan(stop)->refresh();
+}
+
 void TableSource::begin(OperatorContext& context, std::vector<std::string> /*known*/) {
   stored_origins_ = &context.state().list<ReadOrigin>("origin", ChunkKind::Union);
   stored_positions_ = &context.state().list<ShardPositions>("shards", ChunkKind::Union);

@@ -37,6 +37,7 @@ class TableSource : public LogSplits, public PrunedSplits, public CheckpointList
   SourceConsistency consistency() const override;
 
  protected:
+  void check_table(const StartCheck& check) const;
   const std::vector<std::string>& splits() const { return splits_; }
   std::unique_ptr<AnySplitReader> open_reader(const SplitPosition& from, OperatorContext& context);
 

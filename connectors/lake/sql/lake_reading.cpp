@@ -84,6 +84,7 @@ class LakeTableSource final : public AnySource, public lake::TableSource {
   LakeTableSource(lake::TableReading reading, const VectorDecoder& decoder, ReadPlan plan)
       : TableSource(std::move(reading), std::make_unique<VectorDecoder>(decoder)), plan_(std::move(plan)) {}
 
+  void check_start(const StartCheck& check) override { check_table(check); }
   std::vector<std::string> discover() override { return splits(); }
   const RecordType& any_type() const override { return *plan_.type; }
   std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {

@@ -66,6 +66,11 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
   explicit WriterOperator(TableSink sink, std::unique_ptr<Operator> own_committer = nullptr)
       : sink_(std::move(sink)), own_committer_(std::move(own_committer)) {}
 
+  void check_start(const StartCheck& check) override {
+    const StopSignal stop;
+    if (check.kind != StartCheck::Kind::Deferred) sink_.options.naming_table([&] { sink_.options.open(stop)->refresh(); });
+  }
+
   void open(OperatorContext& context) override {
     context_ = &context;
     stored_ = &context.state().list<UnsentFiles>("uploads", ChunkKind::Split);

@@ -78,6 +78,11 @@ class CaptureReader final : public AnySplitReader {
 
 }  // namespace
 
+void CaptureSplit::check_login() const {
+  const StopSignal stop;
+  const Connection connection(options_.server, stop);
+}
+
 void CaptureSplit::begin(OperatorContext& context, std::vector<std::string> /*known*/) {
   std::vector<CaptureState>& stored = context.state().list<CaptureState>("capture", ChunkKind::Union);
   stored.resize(context.task() == 0 ? 1 : 0);

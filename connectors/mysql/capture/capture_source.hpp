@@ -23,6 +23,7 @@ class CaptureSplit : public LogSplits, public SourceTransactions {
   std::uint64_t log_offset() const override;
 
  protected:
+  void check_login() const;
   std::unique_ptr<AnySplitReader> open_capture(const SplitPosition& from, OperatorContext& context);
 
  private:
@@ -36,6 +37,7 @@ class CaptureSource final : public Source<T>, public CaptureSplit {
  public:
   using CaptureSplit::CaptureSplit;
 
+  void check_start(const StartCheck& /*check*/) override { check_login(); }
   std::vector<std::string> discover() override { return {kName}; }
   std::unique_ptr<SplitReader<T>> open(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {
     return std::make_unique<Reader>(open_capture(from, context));

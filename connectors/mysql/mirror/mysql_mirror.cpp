@@ -115,7 +115,10 @@ databases::MirrorWriterPtr MySqlMirror::writer() const {
   const auto connect = [address = server](const PublisherContext& context) {
     return std::make_unique<mysql::MirrorDatabase>(address, context);
   };
-  return databases::make_database_mirror(connect, policy, buffer_bytes);
+  const auto check = [address = mysql::without_database(server)](const StartCheck&, const StopSignal& stop) {
+    const mysql::Connection login(address, stop);
+  };
+  return databases::make_database_mirror(connect, policy, buffer_bytes, check);
 }
 
 }  // namespace weir

@@ -16,6 +16,7 @@ class CapturedTables final : public AnySource, public mysql::cdc::CaptureSplit {
   CapturedTables(const mysql::cdc::CaptureOptions& options, double rate)
       : CaptureSplit(options), type_(*options.scans.front().type), rate_(rate) {}
 
+  void check_start(const StartCheck& /*check*/) override { check_login(); }
   std::vector<std::string> discover() override { return {kName}; }
   const RecordType& any_type() const override { return type_; }
   std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {

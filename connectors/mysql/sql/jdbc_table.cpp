@@ -116,7 +116,11 @@ class MySqlJdbcConnector final : public TableConnector {
       rows->open(relational::kQuerySplit, from, context);
       return std::make_unique<JdbcScanReader>(layout, picked, std::move(rows));
     };
-    return jdbc_scan_node(table, plan, {mysql::quote_name, open});
+    const auto check = [server = target.server] {
+      const StopSignal stop;
+      const mysql::Connection login(server, stop);
+    };
+    return jdbc_scan_node(table, plan, {mysql::quote_name, open, check});
   }
 
   LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override {

@@ -20,6 +20,7 @@ class TableObjects final : public AnySource, public ObjectSplits, public Ordered
   explicit TableObjects(FileScan scan)
       : ObjectSplits(object_reading_of(scan.table(), scan.table().format().facts().bad_rows)), scan_(std::move(scan)) {}
 
+  void check_start(const StartCheck& /*check*/) override { check_store(); }
   std::vector<std::string> discover() override { return scanned_objects(scan_, reading(), found()); }
   std::optional<Duration> rediscover() const override { return reading().look_every; }
   std::size_t concurrent_splits() const override { return in_order_ ? 1 : reading().side_by_side; }
@@ -44,6 +45,7 @@ class TableObjectWriter final : public RowWriter {
  public:
   TableObjectWriter(const FileTable& table, const StoreWriting& writing) : lines_(table), parts_(writing) {}
 
+  void check_start(const StartCheck& /*check*/) override { parts_.check_store(); }
   void open(OperatorContext& context) override { parts_.open(context); }
   void write(RowBatch& batch) override {
     lines_.write(batch, [&](const std::string& folder, std::string_view lines) { parts_.write_lines(folder, lines); });

@@ -23,6 +23,8 @@ StoreWriting store_writing(const FileTable& table, const WritePlan& plan) {
   return {table.spec().options, parts, table.rolling().at_checkpoints, SuccessFiles::of(table), TableOverwrite::of(table, plan)};
 }
 
+void StoreParts::check_store() const { store_of(writing_.options).check(writing_.parts.directory); }
+
 void StoreParts::open(OperatorContext& context) {
   context_ = &context;
   ObjectWriting parts = writing_.parts;

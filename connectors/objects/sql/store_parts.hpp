@@ -27,6 +27,7 @@ class StoreParts {
  public:
   explicit StoreParts(StoreWriting writing) : writing_(std::move(writing)) {}
 
+  void check_store() const;
   void open(OperatorContext& context);
   void write_lines(const std::string& folder, std::string_view lines);
   void write_whole(const std::string& folder, std::string_view file);

@@ -123,6 +123,7 @@ class RemotePartStore final : public PartStore {
  public:
   explicit RemotePartStore(const StoreWriting& writing) : parts_(writing) {}
 
+  void check_store() const override { parts_.check_store(); }
   ParquetField open(OperatorContext& context, ParquetField schema) override {
     parts_.open(context);
     return schema;

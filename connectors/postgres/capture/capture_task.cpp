@@ -45,6 +45,15 @@ CaptureTask::~CaptureTask() {
   drop_slot_or_warn(options_, source_, session_->progress());
 }
 
+void CaptureTask::check_start(const StartCheck& check) const {
+  const StopSignal stop;
+  Connection server(options_.server, stop);
+  if (check.kind != StartCheck::Kind::Fresh) return;
+  for (const CapturedTable& table : options_.tables) {
+    if (!table.pattern) server.find_table(table.name);
+  }
+}
+
 void CaptureTask::declare_state(OperatorContext& context) {
   context_ = &context;
   source_ = context.name();
@@ -149,8 +158,9 @@ void CaptureTask::limit_withheld_log() {
   const Lsn position = needed_from(*progress_);
   if (withheld_from_ == 0) withheld_from_ = position;
   if (position <= withheld_from_ + kMaxWithheldBytes) return;
-  throw PermanentFailure("replication slot '" + options_.slot + "' retains over 1 GB of WAL, because its changes are only in the job's temporary state; "
-      "run the job again with --state-dir or with 'scan.commit-despite-temporary-state' = 'true', or drop the slot");
+  throw PermanentFailure("replication slot '" + options_.slot +
+                         "' retains over 1 GB of WAL, because its changes are only in the job's temporary state; "
+                         "run the job again with --state-dir or with 'scan.commit-despite-temporary-state' = 'true', or drop the slot");
 }
 
 void CaptureTask::on_snapshot(CheckpointId checkpoint) {

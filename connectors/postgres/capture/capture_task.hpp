@@ -17,6 +17,7 @@ class CaptureTask {
   /// Drops the slot if the job has ended and the options say so.
   virtual ~CaptureTask();
 
+  void check_start(const StartCheck& check) const;
   void declare_state(OperatorContext& context);
   void open(const std::string& split, const SplitPosition& from, OperatorContext& context);
   SplitPosition position() const { return {0, count_}; }
@@ -59,7 +60,7 @@ class CaptureTask {
   std::int64_t count_ = 0;                         // of records
   PendingSnapshots<Lsn> frozen_;
   Lsn complete_ = 0;                    // in the newest complete checkpoint
-  Lsn withheld_from_ = 0;  // the first position that was not confirmed because the state is temporary
+  Lsn withheld_from_ = 0;               // the first position that was not confirmed because the state is temporary
   CheckpointId last_ = 0;               // the checkpoint with which the job ends
   bool drops_slot_ = false;             // when the task ends
   bool stores_start_ = false;           // a checkpoint must precede the first row of the snapshot
@@ -77,6 +78,7 @@ class CaptureRows final : public Rows {
   template <class... Arguments>
   explicit CaptureRows(CaptureOptions options, Arguments... more) : task_(std::move(options), std::move(more)...) {}
 
+  void check_start(const StartCheck& check) override { task_.check_start(check); }
   void declare_state(OperatorContext& context) override { task_.declare_state(context); }
   void open(const std::string& split, const SplitPosition& from, OperatorContext& context) override { task_.open(split, from, context); }
   ReadResult read(const ValueType& type, void* records, std::size_t most) override { return task_.read(type, records, most); }

@@ -124,7 +124,10 @@ databases::MirrorWriterPtr PostgresMirror::writer() const {
   const auto connect = [options = *this](const PublisherContext& context) {
     return std::make_unique<postgres::MirrorDatabase>(postgres::created_database(options, context.stop), context);
   };
-  return databases::make_database_mirror(connect, policy, buffer_bytes);
+  const auto check = [server = postgres::Server{connection, password, key_password}](const StartCheck&, const StopSignal& stop) {
+    const postgres::Connection login(server, stop, postgres::Connection::Mode::Transactions);
+  };
+  return databases::make_database_mirror(connect, policy, buffer_bytes, check);
 }
 
 }  // namespace weir

@@ -193,6 +193,7 @@ class CdcSource final : public AnySource, public LogSplits, public CheckpointLis
  public:
   CdcSource(const postgres::CaptureOptions& options, std::vector<CdcScan> scans) : scans_(std::move(scans)), rows_(options, scans_) {}
 
+  void check_start(const StartCheck& check) override { rows_.check_start(check); }
   void begin(OperatorContext& context, std::vector<std::string> known) override {
     if (!known.empty()) split_ = std::move(known.front());
     rows_.declare_state(context);

@@ -142,7 +142,12 @@ GraphNode jdbc_scan(const TableSpec& table, const ReadPlan& plan) {
   const auto open = [scan](const std::string& condition, const SplitPosition& from, OperatorContext& context) {
     return std::make_unique<QueryBatches>(scan, condition, from, context);
   };
-  return jdbc_scan_node(table, plan, {quote, open});
+  const auto check = [address] {
+    const StopSignal stop;
+    postgres::Connection server(address.server, stop);
+    if (!address.table.empty()) server.run("SELECT FROM " + address.from + " LIMIT 0");
+  };
+  return jdbc_scan_node(table, plan, {quote, open, check});
 }
 
 }  // namespace weir::rows

@@ -55,7 +55,8 @@ GraphNode jdbc_scan_node(const TableSpec& table, const ReadPlan& plan, const Jdb
     if (number >= conditions.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
     return table_reader(open(conditions[number], from, context), rate, context);
   };
-  return fixed_splits_node({plan.type, numbered_splits(conditions.size()), open});
+  return fixed_splits_node(
+      {.type = plan.type, .names = numbered_splits(conditions.size()), .open = open, .check_input = splits.check_input});
 }
 
 }  // namespace weir::rows

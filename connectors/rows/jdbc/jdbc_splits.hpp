@@ -11,6 +11,7 @@ struct JdbcSplits {
   std::function<std::string(std::string_view column)> quote;
   /// Opens the query with this WHERE condition. The reader may borrow what the function holds.
   std::function<std::unique_ptr<AnySplitReader>(const std::string& condition, const SplitPosition& from, OperatorContext& context)> open;
+  std::function<void()> check_input = {};  // as in FixedSplits
 };
 
 /// A source with one split, or one for each range of 'scan.partition.*'. Throws TableError.

@@ -16,6 +16,10 @@ class StagedRowWriter final : public RowWriter {
   StagedRowWriter(std::unique_ptr<RowStager> stager, BadRows errors, ColumnList upsert_key)
       : stager_(std::move(stager)), errors_(errors), upsert_key_(std::move(upsert_key)) {}
 
+  void check_start(const StartCheck& check) override {
+    with_table_advice([&] { StagedSink(stager_->open(check.context, {errors_})).check_start(check); });
+  }
+
   void open(OperatorContext& context) override {
     StagingOptions options = stager_->open(context, {errors_});
     options.encode = [this](std::string& staged, const void* row) { stager_->append(staged, *static_cast<const std::size_t*>(row)); };

@@ -9,6 +9,9 @@ class FixedSplitsSource final : public AnySource {
  public:
   explicit FixedSplitsSource(FixedSplits splits) : splits_(std::move(splits)) {}
 
+  void check_start(const StartCheck& check) override {
+    if (splits_.check_input && check.kind == StartCheck::Kind::Fresh) splits_.check_input();
+  }
   std::vector<std::string> discover() override { return splits_.names; }
   std::size_t concurrent_splits() const override { return splits_.concurrent; }
   const RecordType& any_type() const override { return *splits_.type; }

@@ -11,6 +11,7 @@ struct FixedSplits {
   /// Each task has its own copy of the function, so a reader may borrow what it captures.
   std::function<std::unique_ptr<AnySplitReader>(const std::string& split, const SplitPosition& from, OperatorContext& context)> open;
   std::size_t concurrent = 1;  // how many splits a task has open at once
+  std::function<void()> check_input = {};  // before a fresh start; see start_check.hpp
 };
 
 /// "0", "1", and so on.

@@ -124,7 +124,8 @@ RunState open_run_state(const Plan& plan, const RunOptions& options, spdlog::log
     return {};
   }
   if (uploads || options.start == StartMode::StartOver) check_restore(plan, start, &state, options);  // otherwise a failure costs nothing
-  if (options.start == StartMode::StartOver && options.from_savepoint.empty()) rehearse_file_sources(plan);
+  if (start.uploaded || options.start == StartMode::StartOver)
+    rehearse_connectors(plan, start.uploaded || !options.from_savepoint.empty() ? StartCheck::Kind::Restored : StartCheck::Kind::Fresh);
   auto uploader = uploads ? begin_uploads(state, start, options) : nullptr;
   if (options.start == StartMode::Resume && state.newest().empty() && options.from_savepoint.empty())
     log.info("{} holds no checkpoint yet; starting from the beginning", uploads ? options.checkpoint_dir.url : options.state_dir.string());
@@ -224,7 +225,8 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const auto log = make_log(name, options);
   options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
   options.job.inform = [log](const std::string& text) { log->info("{}", text); };
-  if (const auto warning = options.job.temporary_checkpoints ? temporary_state_warning(plan.graph) : std::nullopt) options.job.warn(*warning);
+  if (const auto warning = options.job.temporary_checkpoints ? temporary_state_warning(plan.graph) : std::nullopt)
+    options.job.warn(*warning);
   const OutputClaims claims(plan.graph);
   std::unique_ptr<CheckpointStore> store;
   if (!options.state_dir.empty()) {

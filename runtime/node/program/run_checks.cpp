@@ -105,6 +105,7 @@ void check_run_ahead(const Plan& plan, const RunOptions& options) {
   }
   const StartPoint start = find_start_point(plan.graph.name, state.get(), options);
   check_restore(plan, start, state.get(), options);
+  if (options.start == StartMode::StartOver) rehearse_connectors(plan, StartCheck::Kind::Deferred);
   if (!options.checkpoint_dir.empty() && !start.has_finished) require_writable_folder(*open_remote_folder(options.checkpoint_dir));
 }
 

@@ -29,6 +29,19 @@ void rehearse_operator(const GraphNode& planned, StateScope scope, std::vector<S
   for (const std::string& state : context.state().unclaimed()) require_dropped(planned.name, state, options.drop_state);
 }
 
+void rehearse_connector(const GraphNode& planned, std::uint32_t key_groups, StartCheck::Kind kind) {
+  const auto may_be_missing = [](const std::string& path) {
+    std::error_code ignored;
+    return path != "-" && !std::filesystem::exists(path, ignored);
+  };
+  TaskNode node = make_node(planned.name, planned.make);
+  DryContext context(node, key_groups);
+  const std::unique_ptr<Operator> op = std::move(node.op);
+  const MetricScope metrics(node.metrics.get());
+  if (kind == StartCheck::Kind::Fresh && std::ranges::any_of(planned.reads, may_be_missing)) op->open(context);
+  else op->check_start({context, kind});
+}
+
 }  // namespace
 
 Manifest parts_for_rehearsal(Manifest manifest) {
@@ -58,17 +71,16 @@ void rehearse_restore(const Plan& plan, StoredJob stored) {
   }
 }
 
-void rehearse_file_sources(const Plan& plan) {
-  const auto may_be_missing = [](const std::string& path) {
-    std::error_code ignored;
-    return path != "-" && !std::filesystem::exists(path, ignored);
-  };
-  for (const GraphNode& source : plan.graph.nodes) {
-    if (std::ranges::none_of(source.reads, may_be_missing)) continue;
-    TaskNode node = make_node(source.name, source.make);
-    DryContext context(node, plan.options.key_groups);
-    const std::unique_ptr<Operator> op = std::move(node.op);
-    op->open(context);
+void rehearse_connectors(const Plan& plan, StartCheck::Kind kind) {
+  for (const GraphNode& node : plan.graph.nodes) {
+    if (node.kind == GraphNode::Kind::Operator) continue;
+    try {
+      rehearse_connector(node, plan.options.key_groups, kind);
+    } catch (const Failure& failure) {
+      // Only a fresh job fails because a server is down. Others wait for it.
+      if (kind != StartCheck::Kind::Fresh && dynamic_cast<const PermanentFailure*>(&failure) == nullptr) continue;
+      throw Failure("'" + node.name + "' cannot start: " + failure.what(), failure.details());
+    }
   }
 }
 

@@ -8,11 +8,12 @@ from catalogs import CatalogTest
 from harness import printed_by
 from run import SECONDS
 from servers import PASSWORD, Database
-from trials import TrialTest
+from trials import TrialTest, files_below
 
 database = None
 DEBEZIUM = ", 'debezium.publication.name' = 'dbz_publication'"
 COMMITTED = ", 'scan.startup.mode' = 'committed-offset'"
+KEYED = "id INT PRIMARY KEY NOT ENFORCED"
 DISCARD = ", 'slot.unread-changes' = 'discard'"
 
 
@@ -46,6 +47,10 @@ def leave_slot(changes="INSERT INTO stock VALUES (3); DELETE FROM stock WHERE id
 
 def reading(more="", columns="id INT"):
     return f"CREATE TABLE t ({columns}) WITH ({database.capture_options('stock')}{more}); TABLE t;"
+
+
+def into_copied(query):
+    return f"CREATE TABLE u ({KEYED}) WITH ({database.options('copied')}); INSERT INTO u {query};"
 
 
 def without_slot_name(options):
@@ -177,6 +182,24 @@ class Takeover(SlotTest):
         job.wait(SECONDS)
         self.assertIn("now belongs to another reader", printed_by(job))
         self.assertEqual(server_state(), before)
+
+
+class RefusedStarts(SlotTest):
+    def test_errors_of_connectors_leave_the_checkpoints(self):
+        database.run("CREATE TABLE copied (id int PRIMARY KEY)")
+        script = reading(columns=KEYED).replace("TABLE t;", into_copied("TABLE t"))
+        bucket = f"--checkpoint-dir=file://{self.folder}/bucket"
+        job = self.start("sql", "-e", script, bucket)
+        self.wait_for(job, lambda: database.run("TABLE copied"), "the snapshot")
+        self.stop(job)
+        await_release(self)
+        before = files_below(self.folder / "bucket")
+        database.run("ALTER TABLE copied RENAME id TO other")
+        for password, message in (PASSWORD, "cannot start"), ("wrong", "password authentication failed"):
+            self.environment["SHOP_PASSWORD"] = password
+            for mode in "--resume", "--start-over":
+                self.changes_nothing(script, message, bucket, mode)
+                self.assertEqual(files_below(self.folder / "bucket"), before)
 
 
 class Trials(SlotTest):
