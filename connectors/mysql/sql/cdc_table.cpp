@@ -65,7 +65,8 @@ class MySqlCdcConnector final : public TableConnector {
                          {"op_ts", DataType::of(TypeId::TimestampLtz, kMillisPrecision).not_null()},
                          {"row_kind", text}},
             .shared_source = sharing_key(cdc_server(table.options), start),
-            .transactional = true};
+            .transactional = true,
+            .skips_snapshot = start.mode != MySqlStart::Mode::Snapshot && start.mode != MySqlStart::Mode::SnapshotOnly};
   }
 
   /// The server keeps no position, and each connection has a random server ID, so it displaces no other reader.

@@ -62,6 +62,10 @@ void refuse_changes_of_other_publications(Connection& server, const CaptureSessi
 void check_unread_changes(Connection& server, CaptureSession& session) {
   const CaptureOptions& options = session.options();
   if (options.unread == UnreadChanges::Discard) return;
+  if (!options.takeover_problem.empty()) {
+    session.refuse("the job cannot take over replication slot '" + options.slot + "': " + options.takeover_problem +
+                   "; if the earlier rows do not matter, set 'scan.startup.mode' = 'latest-offset'");
+  }
   const std::string& publication = options.publication_name();
   // From version 18 on, the server skips the changes of a missing publication instead of failing at the first.
   const bool can_peek =

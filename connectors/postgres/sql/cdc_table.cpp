@@ -91,8 +91,9 @@ std::function<void(const std::string&)> generated_slot_dropper(const postgres::C
 
 /// The tables of a slot share one connection.
 void require_same_connection(const TableSpec& first, const TableSpec& other) {
-  for (const char* key : {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop", "slot.unread-changes", "scan.commit-despite-temporary-state",
-                          "debezium.database.sslmode", "debezium.database.sslrootcert", "debezium.database.sslcert"}) {
+  for (const char* key :
+       {"database-name", "username", "debezium.publication.name", "debezium.slot.drop.on.stop", "slot.unread-changes",
+        "scan.commit-despite-temporary-state", "debezium.database.sslmode", "debezium.database.sslrootcert", "debezium.database.sslcert"}) {
     if (first.options.text(key) == other.options.text(key)) continue;
     other.options.refuse(
         key, "differs from that of table '" + first.name + "', which reads the same slot; make them equal, or set another 'slot.name'");
@@ -114,7 +115,8 @@ class CdcConnector final : public TableConnector {
                          {"row_kind", text}},
             .consumes = slot,
             .shared_source = slot,
-            .transactional = true};
+            .transactional = true,
+            .skips_snapshot = skips_snapshot(options)};
   }
 
   void check_trial(const TableSpec& /*table*/) const override {}
@@ -125,6 +127,8 @@ class CdcConnector final : public TableConnector {
     for (const TableRead& read : reads) {
       require_same_connection(first, read.table);
       capture.tables.push_back(captured_table_of(read.table));
+      if (capture.takeover_problem.empty() && read.table.options.is("scan.startup.mode", "committed-offset"))
+        capture.takeover_problem = read.plan.missing_snapshot;
     }
     capture.is_trial = reads.front().plan.is_trial;
     capture.retention = std::make_shared<LogRetention>();

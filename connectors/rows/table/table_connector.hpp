@@ -81,6 +81,7 @@ struct SourceProperties {
   std::string shared_source = {};
   bool transactional = false;      // its source implements SourceTransactions
   bool has_vector_search = false;  // see LookupPlan::top_k
+  bool skips_snapshot = false;     // a new job gets changes of rows that it has not read
 };
 
 /// Every reader of the rows drops those in which this column has none of these values.
@@ -101,6 +102,7 @@ struct ReadPlan {
   std::shared_ptr<const ScanFilters> filters = {};  // null if there are none; shared by the copies of this value
   bool in_order = false;                            // the query reads the rows as changes, so files are read one after another
   bool is_trial = false;                            // the source must keep the promise of TableConnector::check_trial()
+  std::string missing_snapshot = {};                // with skips_snapshot: why the job cannot continue a target that is already filled
 };
 
 /// One scan of a source that reads several tables.

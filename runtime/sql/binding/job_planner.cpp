@@ -214,6 +214,8 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     builder.set_stored_states(std::move(basis.stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
+    builder.set_missing_snapshots(find_missing_snapshots(plan.sinks));
+    for (const auto& [scan, reason] : builder.missing_snapshots()) parts_->notices.push_back({scan->location(), reason});
     if (!parts_->sets_parallelism) builder.keep_in_one_task(single_task_relations(plan.sinks));
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
     std::string text = explain(plan.sinks, builder, estimated_rows(plan.sinks, ordering.estimator));

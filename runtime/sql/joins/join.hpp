@@ -26,6 +26,7 @@ class Join final : public Relation {
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   std::optional<Absorbed> absorb(const Expressions& conjuncts) const override;
   Description describe() const override;
+  bool needs_earlier_rows() const override { return plan_.strategy != JoinPlan::Strategy::Lookup; }
   RowStream build(GraphBuilder& builder) const override;
 
  private:

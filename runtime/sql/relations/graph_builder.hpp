@@ -17,6 +17,7 @@
 #include <vector>
 
 #include <weir/graph/job_graph.hpp>
+#include <weir/sql/missing_snapshots.hpp>
 #include <weir/sql/relation.hpp>
 
 namespace weir::sql {
@@ -115,6 +116,8 @@ class GraphBuilder {
   /// Records that the watermarks of several tables are combined in the job. Call it before building.
   void set_watermarks_meet() { watermarks_meet_ = true; }
   bool watermarks_meet() const { return watermarks_meet_; }
+  void set_missing_snapshots(MissingSnapshots scans) { missing_snapshots_ = std::move(scans); }
+  const MissingSnapshots& missing_snapshots() const { return missing_snapshots_; }
   /// Sets the relations whose keyed operators must run in a single task. Call it before building.
   void keep_in_one_task(std::set<const Relation*> relations) { in_one_task_ = std::move(relations); }
   const std::set<const Relation*>& in_one_task() const { return in_one_task_; }
@@ -150,6 +153,7 @@ class GraphBuilder {
   std::set<std::string> stored_states_;
   std::vector<NodeId> funnels_;
   const Relation* building_ = nullptr;
+  MissingSnapshots missing_snapshots_;
   bool watermarks_meet_ = false;
 };
 

@@ -126,6 +126,8 @@ class Relation : public std::enable_shared_from_this<Relation> {
   virtual RelationPtr as_upserts(const ColumnList& /*key*/) const { return nullptr; }
 
   virtual Description describe() const = 0;
+  /// Whether it needs the earlier rows of its input to handle a change; see missing_snapshots.hpp.
+  virtual bool needs_earlier_rows() const { return !describe().states.empty(); }
   /// Adds the relation's operators, taking its inputs from builder.stream_of(). Called once.
   virtual RowStream build(GraphBuilder& builder) const = 0;
 

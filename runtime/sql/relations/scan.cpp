@@ -380,6 +380,7 @@ RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, boo
   plan.as_upserts = (spec_.as_upserts || normalises()) && connected.reading().changes == RowChanges::Changes;
   plan.rows_per_second = table().rows_per_second;
   plan.in_order = spec_.in_order;
+  if (builder.missing_snapshots().contains(this)) plan.missing_snapshot = builder.missing_snapshots().at(this);
 
   rows::ScanFilters filters{.limit = spec_.limit, .advances_watermark = table().watermark && spec_.timed};
   filters.shared = builder.shared_sources().values();

@@ -98,6 +98,7 @@ class Scan final : public Relation {
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
   RelationPtr as_upserts(const ColumnList& key) const override;
   Description describe() const override;
+  bool needs_earlier_rows() const override { return normalises(); }
   RowStream build(GraphBuilder& builder) const override;
 
  private:

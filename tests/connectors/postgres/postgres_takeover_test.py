@@ -151,6 +151,22 @@ class Takeover(SlotTest):
         )
         self.wait_for(job, lambda: database.run("SELECT id FROM copied ORDER BY id") == ["2", "3"], "the unread changes")
 
+    def test_a_takeover_that_needs_the_earlier_rows_is_refused(self):
+        database.run("CREATE TABLE copied (id int PRIMARY KEY); INSERT INTO copied TABLE stock")
+        leave_slot()
+        slots = database.run("SELECT confirmed_flush_lsn FROM pg_replication_slots")
+        for columns, query, cause in [
+            ("id INT", "TABLE t", "declare the PRIMARY KEY of 't'"),
+            (KEYED, "SELECT id / 2 FROM t", "use it as the key of 'u'"),
+            (KEYED, "SELECT a.id FROM t a JOIN t b ON a.id = b.id + 1", "needs its earlier rows"),
+        ]:
+            script = reading(DEBEZIUM + COMMITTED, columns).replace("TABLE t;", into_copied(query))
+            self.assertRegex(self.sql(script, status=1), "cannot take over .*" + cause)
+        self.assertEqual(database.run("SELECT confirmed_flush_lsn FROM pg_replication_slots"), slots)
+        job = self.follow(reading(DEBEZIUM + ", 'scan.startup.mode' = 'latest-offset'").replace("TABLE t;", into_copied("TABLE t")))
+        self.wait_for(job, lambda: "3" in database.run("TABLE copied"), "the unread insert")
+        self.assertIn("is read without a snapshot", printed_by(job))
+
     def test_a_job_that_is_killed_early_recognizes_its_slot(self):
         self.checkpoint_interval = "1h"
         database.run("INSERT INTO stock SELECT generate_series(3, 10000)")
