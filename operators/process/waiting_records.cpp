@@ -3,6 +3,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/dataflow/task_services.hpp>
+#include <weir/state/annotations.hpp>
 
 namespace weir::detail {
 
@@ -29,6 +30,12 @@ bool RecordOwners::owns_next(std::optional<std::uint64_t> split_number) {
          "to keep it, call key_by(...).stream() directly before this operator");
   }
   return split_number.value_or(seen_++) % context_.parallelism() == context_.task();
+}
+
+void annotate_unknown_keys(OperatorContext& context, const std::string& table) {
+  const NodeInput* input = context.task_services().first_input();
+  if (input != nullptr && input->inherits_key_order && !input->is_keyed)
+    context.state().list<std::string>(annotation_name(kUnknownKeysSubject + table), ChunkKind::Split) = {table};
 }
 
 }  // namespace weir::detail

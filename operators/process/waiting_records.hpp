@@ -36,6 +36,9 @@ class RecordOwners {
   std::uint64_t seen_ = 0;
 };
 
+/// Declares the annotation of kUnknownKeysSubject, if it applies to the operator.
+void annotate_unknown_keys(OperatorContext& context, const std::string& table);
+
 template <class T>
 inline constexpr bool kIsAggregateResult = false;
 template <class K, class V>
@@ -70,6 +73,7 @@ class WaitingRecords final : public Table {
  public:
   /// Declares the state, and returns its items.
   static std::vector<Item>& declare(OperatorContext& context, const std::string& name) {
+    detail::annotate_unknown_keys(context, name);
     return context.state().declare(name, std::make_unique<WaitingRecords>(context, name)).items_;
   }
 

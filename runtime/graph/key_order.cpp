@@ -21,11 +21,13 @@ std::vector<KeyField> partition_keys(const JobGraph& graph, const GraphEdge& edg
   return keys;
 }
 
+bool feeds_calls_of_unknown_keys(const JobGraph& graph, const GraphEdge& edge) {
+  const bool makes_calls = graph.nodes[edge.to].starts_task;  // a lookup join waits for its table instead
+  return edge.inherits_key_order && !edge.key_routing && makes_calls && !edge.in_loop && !partition_keys(graph, edge).empty();
+}
+
 bool checkpoints_await_calls(const JobGraph& graph) {
-  return std::ranges::any_of(graph.edges, [&](const GraphEdge& edge) {
-    const bool makes_calls = graph.nodes[edge.to].starts_task;  // a lookup join waits for its table instead
-    return edge.inherits_key_order && !edge.key_routing && makes_calls && !edge.in_loop && !partition_keys(graph, edge).empty();
-  });
+  return std::ranges::any_of(graph.edges, [&](const GraphEdge& edge) { return feeds_calls_of_unknown_keys(graph, edge); });
 }
 
 }  // namespace weir

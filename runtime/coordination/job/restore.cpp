@@ -12,6 +12,7 @@
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/inserted_operators.hpp>
+#include <weir/graph/key_order.hpp>
 #include <weir/graph/trial_sinks.hpp>
 #include <weir/state/annotations.hpp>
 
@@ -52,6 +53,13 @@ std::optional<ChannelLabel> parse_label(std::string_view text) {
   return label;
 }
 
+bool has_records_of_unknown_keys(const StoredTask& task) {
+  return std::ranges::any_of(task.chunks, [&](const StateChunk& chunk) {
+    return chunk.block.rows > 0 &&
+           std::ranges::count(task.chunks, annotation_name(kUnknownKeysSubject + chunk.table), &StateChunk::table) > 0;
+  });
+}
+
 class Restorer {
  public:
   Restorer(const Plan& plan, const StoredJob& stored)
@@ -59,6 +67,7 @@ class Restorer {
 
   std::vector<RestoredTask> run() {
     check();
+    for (const PlanEdge& edge : plan_.edges) check_key_order(edge);
     for (std::uint32_t number = 0; number < plan_.tasks.size(); ++number) {
       const TaskWiring& wiring = plan_.tasks[number];
       tasks_[number].inputs.resize(wiring.senders.size());
@@ -94,6 +103,22 @@ class Restorer {
                       unclaimed_state_details(name));
       }
     }
+  }
+
+  /// See key_order.hpp. A single task gets all records, in the order of each earlier task.
+  void check_key_order(const PlanEdge& edge) const {
+    const GraphEdge& input = plan_.graph_edge(edge);
+    if (!feeds_calls_of_unknown_keys(plan_.graph, input)) return;
+    const std::uint32_t before = old_parallelism(input.to);
+    const std::uint32_t now = plan_.vertices[edge.to].parallelism;
+    const std::string& name = plan_.graph.nodes[input.to].name;
+    if (before == 0 || now == before || now == 1 || std::ranges::none_of(stored_.operators.at(name).tasks, has_records_of_unknown_keys))
+      return;
+    throw PermanentFailure("operator '" + name +
+                           "' cannot be rescaled now: the checkpoint has pending calls whose records no longer contain their key, "
+                           "so newer records could overtake them; keep its parallelism of " +
+                           std::to_string(before) +
+                           " until the calls are answered, call key_by(...).stream() directly before it, or set Order::Completion");
   }
 
   bool dropped(const std::string& name) const {

@@ -43,7 +43,9 @@ class WaitingJob {
       else calls_.emplace_back(payment, reply);
     };
     const auto join = [](const Payment& payment, const Payment*) { return payment; };
-    if (step == Step::Async) stream = Stream<Payment>(stream.graph(), stream.async<Payment>("step", call, {.capacity = 8}).node(), 0);
+    if (step == Step::Async)
+      stream =
+          Stream<Payment>(stream.graph(), stream.async<Payment>("step", call, {.capacity = 8}).node(), 0);
     else stream = stream.lookup_left("step", script_source(pipeline_, "table", table_), &Payment::account, &Payment::account, join);
     received_ = receive(stream, "out");
   }
@@ -113,6 +115,21 @@ TEST_CASE("a checkpoint waits for the calls of records whose key is unknown") {
   before.run();
   REQUIRE(before.checkpoint() != nullptr);
   job.resume_and_check(*before.checkpoint(), {.parallelism = 3}, 1);
+}
+
+TEST_CASE("a checkpoint that has stored calls of unknown keys is not rescaled") {
+  for (const std::uint32_t parallelism : {1U, 2U}) {
+    WaitingJob job(Key::Hidden, Step::Async);
+    PlanRunner before(job.graph(), {.parallelism = 2}, 1);
+    before.hold_clock({});
+    before.run();
+    before.trigger();
+    for (int second = 0; second < 600 && before.checkpoint_under_way(); ++second) before.advance(Duration(1000));
+    REQUIRE(before.checkpoint() != nullptr);
+    CHECK_THROWS_WITH_AS(restore_tasks(Plan::make(job.graph(), {.parallelism = 3}), *before.checkpoint()),
+                         doctest::Contains("keep its parallelism of 2"), PermanentFailure);
+    job.resume_and_check(*before.checkpoint(), {.parallelism = parallelism}, 1);
+  }
 }
 
 TEST_CASE("the last barrier of a live change waits for the calls after a keyed operator") {
