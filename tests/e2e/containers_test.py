@@ -315,6 +315,9 @@ class Chart(unittest.TestCase):
 
 
 class Image(unittest.TestCase):
+    def test_the_image_trusts_public_authorities(self):
+        self.assertRegex(" ".join(instructions("RUN")), r"apt-get [^&;]*install [^&;]* ca-certificates\b")
+
     def test_it_runs_as_the_user_that_the_manifests_name_and_ends_as_a_node_should(self):
         self.assertEqual(instructions("USER"), ["7070:7070"])
         self.assertEqual(instructions("ENTRYPOINT"), ['["weir"]'])
