@@ -43,6 +43,19 @@ bool has_edited_values(const PlanDifference& plans, const Relation& relation) {
   return old != nullptr && differs_logically(plans, *old, relation, first_columns(relation.width()));
 }
 
+/// True if a sink only gains or loses columns: it has the same rows and the same key, and its other columns have the same values.
+bool only_evolves_schema(const PlanDifference& plans, const Sink& old, const Sink& now) {
+  const RelationFingerprint& before = plans.old().logical_fingerprint(old.input());
+  const RelationFingerprint& after = plans.now().logical_fingerprint(now.input());
+  const rows::Fields& fields = old.table().fields;
+  const auto is_new_or_kept = [&](std::uint32_t column) {
+    const auto same = std::ranges::find(fields, now.table().fields[column].name, &rows::Field::name);
+    return same == fields.end() || before.columns[static_cast<std::size_t>(same - fields.begin())] == after.columns[column];
+  };
+  return before.rows() == after.rows() && items_at(before.columns, old.table().key) == items_at(after.columns, now.table().key) &&
+         std::ranges::all_of(first_columns(now.table().fields.size()), is_new_or_kept);
+}
+
 class EditEffectFinder {
  public:
   explicit EditEffectFinder(const PlanDifference& plans) : plans_(plans), old_(plans.old()), now_(plans.now()) {}
@@ -105,7 +118,8 @@ class EditEffectFinder {
     const Sink& sink = *output.sink;
     if (output.old == nullptr) return output.action == Action::View;
     if (output.action != Action::View && (output.action != Action::Difference || sink.table().key.empty())) return false;
-    return old_.logical_fingerprint(*output.old).base != now_.logical_fingerprint(sink).base ||
+    const bool is_edited = old_.logical_fingerprint(*output.old).base != now_.logical_fingerprint(sink).base;
+    return (is_edited && (sink.table().is_view || !only_evolves_schema(plans_, *output.old, sink))) ||
            any_upstream(sink, [&](const Relation& below) { return is_decoded_differently(plans_, below); });
   }
 
