@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import web_service
 from catalogs import BY_REST, BY_SHOP, CatalogTest
+from effort import long_only
 from harness import printed_by
 from run import SECONDS
 from tokens import ADMIN_TOKEN, TICKS
@@ -120,6 +121,24 @@ class Definitions(CatalogTest):
         self.refused("ALTER MATERIALIZED VIEW v SET ('weir.backfill' = 'on')", "cannot be read again")
         self.sql("ALTER TABLE g SET ('fields.x.min' = '0', 'fields.x.max' = '0')")
         self.refused("ALTER MATERIALIZED VIEW v REFRESH", "the view keeps its definition")
+
+    @long_only
+    def test_an_alter_waits_for_the_probation_that_it_requests(self):
+        def alter(probation, value):
+            settings = f"'weir.probation' = '{probation}', 'weir.accept.view/v' = 'true'"
+            return self.attempt(f"ALTER MATERIALIZED VIEW v WITH ({settings}) AS SELECT {value} AS r FROM sales")
+
+        (self.folder / "sales").mkdir(exist_ok=True)
+        self.create_sales()
+        self.sql("CREATE MATERIALIZED VIEW v AS SELECT 100 * qty AS r FROM sales")
+        self.assertIn("must be a duration", alter("soon", "qty")["error"])
+        with ThreadPoolExecutor(1) as pool:
+            altered = pool.submit(alter, "1 h", "100 / qty")
+            self.wait_until(lambda: altered.done() or "/" in self.sql("SHOW CREATE MATERIALIZED VIEW v")[0][0], "the upgrade")
+            (self.folder / "sales/good.json").write_text('{"qty": 5}\n')
+            self.await_rows("TABLE v", [(20,)])
+            (self.folder / "sales/bad.json").write_text('{"qty": 0}\n')
+            self.assertIn("failed on probation", altered.result()["error"])
 
     def test_a_table_keeps_the_watermark_that_a_view_needs(self):
         self.sql("""CREATE TABLE events (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');
