@@ -2,6 +2,7 @@
 """The comparison of plans: its effects, the script that a checkpoint stores, incomplete results and rebuilds."""
 
 import json
+import re
 import unittest
 from collections import Counter
 from pathlib import Path
@@ -104,6 +105,12 @@ class Comparison(backfills.BackfillTest):
 
 
 class OneSeed(restore_paths.RestorePaths):
+    def test_every_kind_of_relation_has_a_case(self):
+        sources = (Path(__file__).resolve().parents[2] / "runtime/sql").rglob("*.?pp")
+        kinds = {kind for source in sources for kind in re.findall(r"class (\w+) (?:final )?: public Relation\b", source.read_text())}
+        cases = {case.relation for case in edit_cases.FAST + edit_cases.FURTHER + edit_cases.BATCH}
+        self.assertEqual(kinds, cases | {"StoredResults"})  # only a Python job has that one; see restore_paths_long.py
+
     def test_standalone_restores(self):
         self.check_standalone(SEED)
 
