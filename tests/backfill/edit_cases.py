@@ -111,12 +111,14 @@ FURTHER = [
         "SELECT CAST(ms / 2000 AS INT) AS k, {v|w} AS x FROM t",
         key=", PRIMARY KEY (k) NOT ENFORCED",
         statement="SELECT k, x, 1 FROM (QUERY) ON CONFLICT DO NOTHING",
+        can_backfill=False,  # the sink is append-only
     ),
     Case(
         "ServerCallRelation",
         "SELECT k, CAST(y[1] AS INT) AS x FROM ML_PREDICT(TABLE (SELECT k, s, REPEAT(s, 2) AS z FROM t), MODEL m, DESCRIPTOR({s|z}))",
         definitions="CREATE MODEL m INPUT (s STRING) OUTPUT (y ARRAY<FLOAT>) WITH ('provider' = 'openai', "
         "'endpoint' = 'SERVER/v1/embeddings', 'api-key.from-environment' = 'MODEL_KEY', 'model' = '{short|longer}');",
+        can_backfill=False,
     ),
     Case(
         "FromChangelog",

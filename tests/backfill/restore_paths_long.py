@@ -18,7 +18,7 @@ STORED_RESULTS = """
 import weir
 
 sums = weir.sql("SELECT k, SUM({}) AS x FROM t GROUP BY k", t=weir.source("t", weir.JsonFile("in.json", k=int, v=int, w=int)))
-weir.main(sums.map("doubled", lambda row: 2 * row.x, y=int).sink("out", weir.Table(dict(connector="print"))))
+weir.main(sums.map("doubled", lambda row: 2 * row.x, y=int).sink("out", weir.Console()))
 """
 
 
