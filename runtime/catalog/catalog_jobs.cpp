@@ -25,6 +25,7 @@ namespace {
 constexpr std::uint32_t kViewCheckpointIntervalMs = 1000;  // readers and dependent views see only checkpoints
 constexpr Duration kJobResponseLimit{30'000};              // for a job to start or end, and for an election
 constexpr Duration kFirstCheckpointLimit{3000};            // within which a job with a wrong address or path usually fails
+constexpr Duration kRepeatedFailureLimit{10'000};          // within which a failed job usually reaches the cause of its failure again
 constexpr Duration kLongestStatementWait = std::chrono::hours(24);
 constexpr Duration kShortestJobPoll{20};
 constexpr Duration kLongestJobPoll{500};
@@ -82,6 +83,10 @@ Failure undone_upgrade(const api::ChangeInfo& change) {
   Error error = in_sql_terms({"the view keeps its definition, because the upgrade was undone: " + change.message, flag_terms(drops)});
   for (const api::Note& note : drops) error.message.append(". ").append(in_sql_terms({note.text, flag_terms({note})}).message);
   return Failure(error.message);
+}
+
+bool was_backfilled(const api::ChangeInfo& change) {
+  return std::ranges::any_of(change.details.value_or(StateNotes()), [](const api::Note& note) { return note.is(note_code::kBackfilled); });
 }
 
 /// Returns the notes of a finished upgrade that say how its result differs from that of a new view.
@@ -205,6 +210,8 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
     if (!now || now->job != old.job || (now->definition != old.definition && now->definition != view.definition))
       throw CatalogFailure("the view was changed concurrently; try again", kEntryChanged);
   };
+  const bool had_failed =
+      await<api::JobInfo>(path_of_job(view.job), kJobResponseLimit, [](const api::JobInfo&) { return true; }).status == "failed";
   auto change = api::from_json<api::ChangeInfo>(post(&JobRoutes::change, path, api::to_json(request), check_unchanged)).or_throw();
   const auto own_in = [&](const api::ChangeList& list) {
     const auto found = std::ranges::find(list.changes, change.id, &api::ChangeInfo::id);
@@ -215,6 +222,9 @@ void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view
   if (change.status == "undone") throw undone_upgrade(change);
   if (change.ended_ms) {
     std::ranges::move(upgrade_notices(change), std::back_inserter(notices_));
+    // Without a backfill, a failed job reads the same input again, and its first checkpoint may precede that.
+    if (had_failed && !was_backfilled(change))
+      await<api::JobInfo>(path_of_job(view.job), kRepeatedFailureLimit, [](const api::JobInfo& job) { return job.ended_ms.has_value(); });
     watch_probation(view.job, change, Duration(request.probation_ms.value_or(0)));
     return await_upgraded_job(view.job, change);
   }
