@@ -326,7 +326,7 @@ if(WEIR_BUILD_TESTS)
   # The timeouts above are those of the fast set. A long test shares its cores with others, and may first download its servers.
   foreach(name IN LISTS tests)
     get_test_property(${name} TIMEOUT seconds)
-    if(name MATCHES "^(sim/sql|sql/(soak|random_queries|matrix_[0-9]+))_long$")
+    if(name MATCHES "^(sim/sql|sql/(soak|random_queries|restore_paths|matrix_[0-9]+))_long$")
       set(seconds 7200)
     elseif(name MATCHES "_long$" OR NOT seconds)
       set(seconds 2400)
