@@ -122,6 +122,11 @@ def _has_changed(module: str, name: str, value: Any) -> bool:
     return initial is None or initial[0] is not value or initial[1] != fingerprint(value)
 
 
+def _is_definition(module: str, name: str, value: Any) -> bool:
+    """True for a function or a class under its own name. Its pickle would only refer to this variable."""
+    return issubclass(type(value), type | types.FunctionType) and (value.__module__, value.__qualname__) == (module, name)
+
+
 def capture(*, here: bool) -> ModuleState:
     files = {name: file for name, file in own_modules().items() if not is_third_party(name, file)}
     variables = {(module, name): each.value for module in files for name, each in variables_of(sys.modules[module]).items()}
@@ -133,7 +138,8 @@ def capture(*, here: bool) -> ModuleState:
     snapshots = _Snapshots(variables, carried)
     state: ModuleState = {}
     for (module, name), value in carried.items():
-        state.setdefault(module, {})[name] = snapshots.of(value)
+        if not _is_definition(module, name, value):
+            state.setdefault(module, {})[name] = snapshots.of(value)
     return state
 
 
