@@ -203,3 +203,9 @@ def test_a_lock_is_created_anew_and_other_resources_are_named():
     assert rows.map(lambda row: lock.locked(), y=bool).collect(parallelism=1) == [{"x": 1, "y": False}]
     with pytest.raises(weir.PipelineError, match=r"cannot copy the variable 'pending' of \S*send\(\) \(Queue\)"):
         rows.map(Sends, y=bool).collect()
+
+
+@pytest.mark.parametrize(("seed", "distinct"), [(None, 2), (7, 1)])
+def test_a_seed_sequence_repeats_only_with_a_seed(seed, distinct):
+    pickled = dumps(numpy.random.SeedSequence(seed))
+    assert len({pickle.loads(pickled).entropy for _ in range(2)}) == distinct

@@ -18,7 +18,7 @@ def reduce_unseeded(value: Any) -> Any:
         if not has_seed(value):
             return (pkgutil.resolve_name, ("random:_inst",)) if value is vars(random)["_inst"] else (type(value), ())
     if numpy := sys.modules.get("numpy.random"):
-        if isinstance(value, numpy.BitGenerator) and _has_system_entropy(value):
+        if isinstance(value, numpy.BitGenerator | numpy.SeedSequence) and _has_system_entropy(value):
             return type(value), ()
         if isinstance(value, numpy.Generator | numpy.RandomState) and _has_system_entropy(value._bit_generator):
             is_global = value is numpy.mtrand._rand
@@ -26,6 +26,6 @@ def reduce_unseeded(value: Any) -> Any:
     return None
 
 
-def _has_system_entropy(bit_generator: Any) -> bool:
-    entropy = getattr(bit_generator.seed_seq, "entropy", None)
+def _has_system_entropy(source: Any) -> bool:
+    entropy = getattr(getattr(source, "seed_seq", source), "entropy", None)
     return isinstance(entropy, int) and entropy >= _MAX_SEED
