@@ -1,6 +1,6 @@
 """Decimals are rounded to their column's scale, as in SQL."""
 
-from decimal import Decimal
+from decimal import ROUND_UP, Decimal, localcontext
 
 import numpy
 import pandas
@@ -31,3 +31,9 @@ def test_an_overflow_is_an_error(value):
 def test_the_result_of_a_function_is_rounded():
     rows = weir.from_rows({"net": [Decimal("9.99")]}).map(lambda row: (row.net * Decimal("1.19"), 2.675), a=MONEY, b=MONEY)
     assert rows.drop("net").collect(parallelism=1) == [{"a": Decimal("11.89"), "b": Decimal("2.68")}]
+
+
+def test_a_function_has_the_precision_and_rounding_of_the_program():
+    rows = weir.from_rows({"x": [1]}).map(lambda row: str(Decimal(row.x) / 3), third=str)
+    with localcontext(prec=3, rounding=ROUND_UP):
+        assert rows.collect(parallelism=1) == [{"x": 1, "third": "0.334"}]

@@ -7,6 +7,7 @@ defines is pickled by value. Formats 1 and 2 lack the first pickle, and have the
 """
 
 import contextlib
+import decimal
 import importlib
 import importlib.abc
 import importlib.util
@@ -55,6 +56,7 @@ def pack(codes: dict[str, Any], project: Project | None) -> bytes:
         "packages": {name: _major(name) for name in sorted(packages - sys.stdlib_module_names)},
         "path": [] if project else [os.path.abspath(folder) for folder in sys.path],
         "folder": str(project_files.project_file("")),
+        "decimal": {name: getattr(decimal.getcontext(), name) for name in ("prec", "rounding")},
         "lines": {file: linecache.getlines(file) for file in sorted(pickler.files)},
     }
     environment = pickle.dumps((project, module_state.capture(here=project is None)))
@@ -109,6 +111,9 @@ def unpack(bundle: bytes) -> dict[str, Any]:
         raise PipelineError(f"the job was packed by Python {mark['python']}, but {sys.executable} is Python {_PYTHON}")
     for file, lines in mark["lines"].items():
         linecache.cache[file] = (0, None, lines, file)
+    decimal.getcontext()  # this thread keeps the initial context, with which the program has imported its modules too
+    for name, value in mark.get("decimal", {}).items():
+        setattr(decimal.DefaultContext, name, value)  # for the threads that call the functions
     with _prepare_imports(mark, pickles := io.BytesIO(pickled)):
         _require_packages(mark["packages"])
         unpickler = pickle.Unpickler(pickles)
