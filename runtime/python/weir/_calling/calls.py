@@ -2,6 +2,7 @@
 
 import asyncio
 import collections
+import contextlib
 import dataclasses
 import inspect
 import threading
@@ -30,6 +31,10 @@ class Caller:
     def convert_argument(self, argument: Any) -> Any:
         """Called for each attempt."""
         return argument
+
+    def calling(self, argument: Any) -> contextlib.AbstractContextManager[None]:
+        """The context of each attempt, on the thread that runs the function."""
+        return contextlib.nullcontext()
 
     def convert_result(self, result: Any) -> Any:
         """Part of the attempt, since the result may be a generator."""
@@ -123,7 +128,7 @@ class Calls:
         while True:
             attempts += 1
             try:
-                return await self._attempt(self._caller.convert_argument(argument))
+                return await self._attempt(argument)
             except Exception as error:
                 if attempts > settings.retries or not isinstance(error, (settings.retry_on, TimeoutError)):
                     if settings.on_error:
@@ -135,23 +140,25 @@ class Calls:
             backoff = max(backoff, min(2 * backoff, _LONGEST_BACKOFF_SECONDS))
 
     async def _attempt(self, argument: Any) -> Any:
-        timeout_ms = self._settings.timeout_ms
+        converted, timeout_ms = self._caller.convert_argument(argument), self._settings.timeout_ms
         if timeout_ms is None:
-            return await self._call(argument)
+            return await self._call(argument, converted)
         try:
             async with asyncio.timeout(timeout_ms / 1000) as timeout:
-                return await self._call(argument)
+                return await self._call(argument, converted)
         except TimeoutError:
             if timeout.expired():
                 raise TimeoutError(f"the call did not return within its timeout of {timeout_ms} ms") from None
             raise
 
-    async def _call(self, argument: Any) -> Any:
+    async def _call(self, argument: Any, converted: Any) -> Any:
         if self._threads is None:
-            return await self._completed(self._function(argument))
+            with self._caller.calling(argument):
+                return await self._completed(self._function(converted))
 
         def call() -> Any:
-            result = self._function(argument)
+            with self._caller.calling(argument):
+                result = self._function(converted)
             return result if _is_unfinished(result) else self._caller.convert_result(result)
 
         result = await self._threads.run(call)

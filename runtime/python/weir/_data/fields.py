@@ -11,3 +11,8 @@ def fields_of(value: Any) -> dict[str, Any] | None:
     if hasattr(value, "_asdict"):
         return dict(value._asdict())
     return dict(value) if hasattr(value, "model_dump") else None
+
+
+def column_names(value: Any) -> Any:
+    """The names in a dict of columns, a table or a data frame. Returns None for a single array."""
+    return value if isinstance(value, dict) else getattr(value, "column_names", getattr(value, "columns", None))

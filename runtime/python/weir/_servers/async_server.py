@@ -2,6 +2,7 @@
 
 import array
 import collections
+import contextlib
 from typing import Any
 
 from weir._calling.calls import Call, Caller, Calls
@@ -74,7 +75,7 @@ class AsyncRowServer(_AsyncServer):
 class AsyncBatchServer(_AsyncServer):
     def __init__(self, kind: str, code: Function, reads: Columns, adds: Columns) -> None:
         super().__init__(kind, code, reads, adds)
-        self._converter = BatchConverter(kind, code.call, code.form, adds)
+        self._converter = BatchConverter(kind, code.form, adds)
 
     def answer(self, request: Reader) -> list[Part]:
         size = request.number()
@@ -83,6 +84,9 @@ class AsyncBatchServer(_AsyncServer):
 
     def convert_argument(self, argument: Any) -> Any:
         return self._converter.argument(argument)
+
+    def calling(self, argument: Any) -> contextlib.AbstractContextManager[None]:
+        return self._converter.calling(argument)
 
     def convert_result(self, result: Any) -> Any:
         return result

@@ -1,11 +1,13 @@
 """Serves the stateless Python operators. The requests are described in operators/rows/python/python_function.cpp."""
 
 import array
+import contextlib
 from collections.abc import Callable
 from typing import Any
 
-from weir._calling.row_order import RowMatcher, column_names, with_row_numbers
 from weir._data.columns import read_columns, write_column
+from weir._data.fields import column_names
+from weir._row_order.library_calls import reported_to
 from weir._rows import defensive_copy, is_one_result, rows_of, write_results
 from weir._wire import InvalidResult, Part, Reader
 from weir.batches import Batch
@@ -36,19 +38,27 @@ def batch_in_form(batch: Batch, form: str) -> Any:
 class BatchConverter:
     """Converts the argument and the result of a batch function."""
 
-    def __init__(self, kind: str, function: Any, form: str, adds: Columns) -> None:
+    def __init__(self, kind: str, form: str, adds: Columns) -> None:
+        from weir._row_order.matcher import RowMatcher  # it imports NumPy, which row functions do not need
+
         self._form, self._adds = form, adds
-        self._matcher = RowMatcher(function, form, adds) if kind == "map" else None
+        self._matcher = RowMatcher(adds) if kind == "map" else None
+        self._observations: dict[int, Any] = {}  # of the unfinished calls, by the id of their batch
 
     def argument(self, batch: Batch) -> Any:
         converted = batch_in_form(batch, self._form)
-        return with_row_numbers(converted) if self._matcher and self._form == "pandas" else converted
+        return self._matcher.numbered(converted) if self._matcher else converted
+
+    def calling(self, batch: Batch) -> contextlib.AbstractContextManager[None]:
+        """The context in which to call the function."""
+        seen = self._observations[id(batch)] = self._matcher.observation_of(batch) if self._matcher else None
+        return reported_to(seen.on_call) if seen else contextlib.nullcontext()
 
     def encode(self, result: Any, batch: Batch) -> list[Part]:
         """Returns the size and the columns of the result."""
-        result = _named_columns(result, self._adds)
+        result, seen = _named_columns(result, self._adds), self._observations.pop(id(batch), None)
         if self._matcher:
-            result = self._matcher.in_input_order(result, batch)
+            result = self._matcher.in_input_order(result, batch, seen)
         size = batch.size if self._matcher else len(result[next(iter(self._adds))])
         parts: list[Part] = [size]
         for name, type_ in self._adds.items():
@@ -57,12 +67,15 @@ class BatchConverter:
 
 
 def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Answer:
-    converter = BatchConverter(kind, function, form, adds)
+    converter = BatchConverter(kind, form, adds)
 
     def answer(request: Reader) -> list[Part]:
         size = request.number()
         batch = Batch(read_columns(request, reads, size), size)
-        return ["ok", *converter.encode(function(converter.argument(batch)), batch)]
+        argument = converter.argument(batch)
+        with converter.calling(batch):
+            result = function(argument)
+        return ["ok", *converter.encode(result, batch)]
 
     return answer
 
