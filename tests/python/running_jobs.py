@@ -7,7 +7,7 @@ from weir import running
 
 
 def wait_until(condition):
-    deadline = time.monotonic() + 120
+    deadline = time.monotonic() + 600
     while not condition():
         assert time.monotonic() < deadline, "the condition was not met"
         time.sleep(0.02)

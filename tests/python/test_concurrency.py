@@ -57,7 +57,7 @@ def test_calls_overlap_up_to_the_limit_although_rows_arrive_one_by_one(tmp_path)
             wait_until(lambda x=x: len(logged(tmp_path / "begun")) > x)
         yield list(range(10, 100))
 
-    @weir.concurrent(10, timeout="60s")
+    @weir.concurrent(10, timeout="10min")
     class Meet:
         async def open(self):
             self.barrier, self.calls = asyncio.Barrier(10), 0

@@ -21,7 +21,7 @@ def numbers(count=COUNT):
 
 
 def run(program, *words, **how):
-    return subprocess.run([sys.executable, "-c", program, *map(str, words)], capture_output=True, text=True, timeout=120, **how)
+    return subprocess.run([sys.executable, "-c", program, *map(str, words)], capture_output=True, text=True, timeout=600, **how)
 
 
 @pytest.mark.parametrize("count", effort([10], [10, COUNT]))

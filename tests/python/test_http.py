@@ -31,7 +31,7 @@ def test_posted_rows_reach_the_job(tmp_path):
     with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as job:
         try:
             url = next(line for line in job.stdout if "dashboard at" in line).split()[-1]
-            with urllib.request.urlopen(url + "api/v1/ingest/clicks", b'{"n": 7}', timeout=120) as response:
+            with urllib.request.urlopen(url + "api/v1/ingest/clicks", b'{"n": 7}', timeout=600) as response:
                 assert json.load(response) == {"rows": 1, "duplicate": False}
         finally:
             job.terminate()

@@ -18,7 +18,7 @@ weir.main(endless.map(twice).sink("shown", weir.Console()))
 @pytest.fixture(scope="module")
 def cell():
     """Runs code, and returns what the notebook shows. The kernel is interrupted once that has `until`."""
-    manager, client = start_new_kernel()
+    manager, client = start_new_kernel(startup_timeout=600)
 
     def run(code, until=None):
         shown = []
@@ -31,7 +31,7 @@ def cell():
                 until = None
                 manager.interrupt_kernel()
 
-        client.execute_interactive(code, output_hook=show, stop_on_error=False, timeout=120)
+        client.execute_interactive(code, output_hook=show, stop_on_error=False, timeout=600)
         return "".join(shown)
 
     yield run

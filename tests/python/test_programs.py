@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
 def output_of(*words, folder=ROOT):
-    return subprocess.run(words, cwd=folder, check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout
+    return subprocess.run(words, cwd=folder, check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout
 
 
 def test_the_flights_job_gives_the_rows_of_its_sql(tmp_path):

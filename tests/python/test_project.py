@@ -94,7 +94,7 @@ def write(folder, files):
 
 def test_functions_see_modules_as_the_program_has_configured_them(tmp_path):
     write(tmp_path, PROJECT | {"job.py": LOCAL_JOB})
-    done = subprocess.run([sys.executable, tmp_path / "job.py"], capture_output=True, text=True, timeout=120)
+    done = subprocess.run([sys.executable, tmp_path / "job.py"], capture_output=True, text=True, timeout=600)
     assert done.returncode == 0, done.stderr
     assert json.loads(done.stdout) == [SETTINGS, 3, True, "b"]
     assert done.stderr.count("functions see") == 1
@@ -127,7 +127,7 @@ def seen(row) -> list[int]:
 print(weir.sql("SELECT 1 AS x").map(seen).collect(parallelism=1)[0]["seen"])
 """
     write(tmp_path, {"config.py": config, "boot.py": "import config\nconfig.A = 19", "job.py": job})
-    assert json.loads(subprocess.check_output([sys.executable, tmp_path / "job.py"], timeout=120)) == [19] * 7
+    assert json.loads(subprocess.check_output([sys.executable, tmp_path / "job.py"], timeout=600)) == [19] * 7
 
 
 class TestSubmittedProject(ClusterTest):

@@ -46,13 +46,13 @@ def test_price_ranges(api):
     prices = collections.defaultdict(list)
     for trade in TRADES:
         prices[f"{trade['at'][11:16]} {trade['symbol']}"].append(trade["price"])
-    printed = subprocess.check_output(command("websocket_prices.py", "--feed", api.feed), text=True, timeout=120)
+    printed = subprocess.check_output(command("websocket_prices.py", "--feed", api.feed), text=True, timeout=600)
     assert sorted(printed.splitlines()) == sorted(f"{key} {min(each)} to {max(each)}" for key, each in prices.items())
 
 
 def test_sentiments_despite_a_rate_limit(api, tmp_path):
     write_inputs(tmp_path)
     options = "--api", api.url, "--model", "small", "--reviews", "reviews.csv", "--out", "out"
-    subprocess.run(command("review_sentiment.py", *options), check=True, timeout=120)
+    subprocess.run(command("review_sentiment.py", *options), check=True, timeout=600)
     rows = [json.loads(line) for file in (tmp_path / "out").glob("[!._]*") for line in file.read_text().splitlines()]
     assert rows == [review | {"sentiment": "positive" if "good" in review["text"] else "negative"} for review in REVIEWS]

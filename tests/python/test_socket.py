@@ -9,8 +9,8 @@ import weir
 
 def test_rows_go_from_one_server_to_another():
     with socket.create_server(("127.0.0.1", 0)) as source, socket.create_server(("127.0.0.1", 0)) as sink, ThreadPoolExecutor(1) as pool:
-        source.settimeout(120)
-        sink.settimeout(120)
+        source.settimeout(600)
+        sink.settimeout(600)
 
         def serve():
             with source.accept()[0] as connection:

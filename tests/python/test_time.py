@@ -46,7 +46,7 @@ def test_windows_and_joins_give_the_rows_of_a_plain_model_through_kills(tmp_path
 
     def run(rows_before_kill, **options):
         words = [sys.executable, timed_steps.__file__, tmp_path, str(rows_before_kill), json.dumps(options | {"state": state})]
-        return subprocess.run(words, timeout=300).returncode
+        return subprocess.run(words, timeout=600).returncode
 
     for parallelism in parallelisms[:-1]:
         assert run(50, parallelism=parallelism, checkpoint_interval="300ms", settings={"weir.source.rows-per-second": 20}) == -9

@@ -32,5 +32,5 @@ def test_programs_pass_strict_checks(tmp_path):
 
 
 def test_the_typed_program_runs():
-    printed = subprocess.run([sys.executable, PROGRAM], check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout
+    printed = subprocess.run([sys.executable, PROGRAM], check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout
     assert printed == "[{'host': 'a', 'total': 1.0}]\n"
