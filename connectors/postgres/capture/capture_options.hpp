@@ -78,7 +78,7 @@ struct CaptureOptions {
   bool borrows_slot = false;                     // another source of the job reads the slot, so this one reads a temporary copy
   bool is_trial = false;                         // it changes neither the slot nor the publication; see trial_slot.hpp
   UnreadChanges unread = UnreadChanges::Auto;
-  bool feeds_lasting_rows = false;  // see Downstream
+  bool feeds_lasting_rows = false;    // see Downstream
   std::string takeover_problem = {};  // why a new job must not continue from an existing slot, if that is so
   bool commit_despite_temporary_state = false;
 

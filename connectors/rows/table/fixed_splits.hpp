@@ -10,7 +10,7 @@ struct FixedSplits {
   std::vector<std::string> names;
   /// Each task has its own copy of the function, so a reader may borrow what it captures.
   std::function<std::unique_ptr<AnySplitReader>(const std::string& split, const SplitPosition& from, OperatorContext& context)> open;
-  std::size_t concurrent = 1;  // how many splits a task has open at once
+  std::size_t concurrent = 1;              // how many splits a task has open at once
   std::function<void()> check_input = {};  // before a fresh start; see start_check.hpp
 };
 

@@ -23,10 +23,10 @@ struct HealthInfo {
   std::optional<std::string> advice = {};
   std::optional<std::uint32_t> vertex = {};  // this and the next three: where the cause is, or what sets the pace of a job at full speed
   std::optional<std::string> operator_name = {};
-  std::optional<std::uint32_t> task = {};  // absent when all tasks of the vertex are alike
-  std::optional<std::string> node = {};    // its name
-  std::optional<std::string> mark = {};    // a label for the vertex: "bottleneck", "holds the watermark"
-  std::optional<double> headroom = {};     // of a healthy job: how many times its load it could take
+  std::optional<std::uint32_t> task = {};      // absent when all tasks of the vertex are alike
+  std::optional<std::string> node = {};        // its name
+  std::optional<std::string> mark = {};        // a label for the vertex: "bottleneck", "holds the watermark"
+  std::optional<double> headroom = {};         // of a healthy job: how many times its load it could take
   std::optional<std::string> activity = {};    // of a healthy job: paused, idle, full_speed, keeping_up
   std::optional<std::string> message_in = {};  // where this repeats the job's message, if it has one: sentence, facts, none
 
@@ -172,8 +172,8 @@ struct EventInfo {
   std::int64_t at_ms = 0;
   std::string kind;  // deploy, rescale, change, savepoint, restart, node, leader, health
   std::string text;
-  std::optional<std::string> node = {};      // for the kind "node": the node that was lost
-  std::optional<ErrorDetails> details = {};  // for the kind "restart": those of the failure
+  std::optional<std::string> node = {};         // for the kind "node": the node that was lost
+  std::optional<ErrorDetails> details = {};     // for the kind "restart": those of the failure
   std::optional<std::string> public_text = {};  // for users who do not own the job; empty: the same as `text`; absent before 0.22
 
   friend bool operator==(const EventInfo&, const EventInfo&) = default;

@@ -5,10 +5,10 @@
 namespace weir {
 namespace {
 
-constexpr Duration kTransactionWait{5000};      // also the longest delay of a stop or savepoint while the source's server is down
-constexpr Duration kMinAlignment{20'000};       // a hundred times the work that a channel normally holds
-constexpr Duration kMaxAlignment{300'000};      // half of the default checkpoint timeout
-constexpr Duration kRepeatRequest{20};          // a request is dropped while another checkpoint is in progress
+constexpr Duration kTransactionWait{5000};  // also the longest delay of a stop or savepoint while the source's server is down
+constexpr Duration kMinAlignment{20'000};   // a hundred times the work that a channel normally holds
+constexpr Duration kMaxAlignment{300'000};  // half of the default checkpoint timeout
+constexpr Duration kRepeatRequest{20};      // a request is dropped while another checkpoint is in progress
 
 bool may_be_consistent(const Barrier& barrier) {
   return barrier.consistent && barrier.mode != Barrier::Mode::Overtaking && barrier.mode != Barrier::Mode::Switching;

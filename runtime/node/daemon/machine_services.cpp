@@ -43,9 +43,7 @@ void MachineServices::launch(JobId job, std::uint64_t attempt, const std::string
   });
 }
 
-void MachineServices::kill_worker(JobId job, std::uint64_t attempt, const std::string& why) {
-  workers_.kill(job, attempt, why);
-}
+void MachineServices::kill_worker(JobId job, std::uint64_t attempt, const std::string& why) { workers_.kill(job, attempt, why); }
 
 Result<void> MachineServices::keep_bundle(const std::string& sha256, std::string_view bytes) {
   std::optional<std::string> piece(bytes);

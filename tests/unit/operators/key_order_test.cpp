@@ -43,9 +43,7 @@ class WaitingJob {
       else calls_.emplace_back(payment, reply);
     };
     const auto join = [](const Payment& payment, const Payment*) { return payment; };
-    if (step == Step::Async)
-      stream =
-          Stream<Payment>(stream.graph(), stream.async<Payment>("step", call, {.capacity = 8}).node(), 0);
+    if (step == Step::Async) stream = Stream<Payment>(stream.graph(), stream.async<Payment>("step", call, {.capacity = 8}).node(), 0);
     else stream = stream.lookup_left("step", script_source(pipeline_, "table", table_), &Payment::account, &Payment::account, join);
     received_ = receive(stream, "out");
   }
