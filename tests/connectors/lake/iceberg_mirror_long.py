@@ -81,7 +81,7 @@ class BesideSpark(IcebergMirrorTest):
         self.source.run(f"INSERT INTO orders (id) VALUES ({number})")
         self.expect_rows(f"SELECT id FROM orders WHERE id = {number}", str(number))
 
-    def survive(self, script, script_with_column, *consent):
+    def survive(self, script, script_with_column):
         """Kills come just before a commit reaches the catalog, just after it is applied, or at another moment."""
         gateway, kills = Gateway(self, rest()), []
 
@@ -94,7 +94,7 @@ class BesideSpark(IcebergMirrorTest):
 
         def start(turn):
             text = (script if turn < 5 else script_with_column).replace(rest().url, gateway.url)
-            self.process = self.run_on(text, 2 if turn < 3 else 3, "--resume", "--max-failures", "1", *(consent if turn == 5 else ()))
+            self.process = self.run_on(text, 2 if turn < 3 else 3, "--resume", "--max-failures", "1")
             self.catch_up()
 
         gateway.answer = answer
@@ -139,7 +139,7 @@ class BesideSpark(IcebergMirrorTest):
                 INSERT INTO {table} SELECT * FROM changes;"""
 
         table = f"lake.{self.database}.orders"
-        self.survive(script("", ""), script(", coupon INT", f"ALTER TABLE {table} ADD coupon INT;"), f"--accept={table}")
+        self.survive(script("", ""), script(", coupon INT", f"ALTER TABLE {table} ADD coupon INT;"))
 
 
 class SparkLosesARace(IcebergMirrorTest):
