@@ -146,10 +146,15 @@ SplitLag CaptureTask::split_lag() const {
   return lag;
 }
 
-/// Before the split is open, the progress lacks the tables that an upgrade has added.
+/// Before the split is open, the progress lacks the tables that an upgrade has added. A source that is paused does not open it, and
+/// must not keep the sinks from publishing.
 SourceConsistency CaptureTask::consistency() const {
   if (context_->task() != 0) return SourceConsistency::BetweenTransactions;
-  return split_ ? consistency_of(*progress_) : SourceConsistency::Copying;
+  for (std::size_t index = 0; !split_ && index < options_.tables.size(); ++index) {
+    const auto is_its_progress = [&](const CaptureProgress& table) { return declaration_of(options_, table) == index; };
+    if (std::ranges::none_of(*progress_, is_its_progress)) return SourceConsistency::Copying;
+  }
+  return consistency_of(*progress_);
 }
 
 /// A job that seems healthy must not fill the server's disk.
