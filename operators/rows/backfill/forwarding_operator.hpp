@@ -9,6 +9,7 @@ class ForwardingOperator : public Operator {
  public:
   explicit ForwardingOperator(std::unique_ptr<Operator> inner) : inner_(std::move(inner)) {}
 
+  void check_start(const StartCheck& check) override { inner_->check_start(check); }
   void open(OperatorContext& context) override { inner_->open(context); }
   bool opens_ahead() const override { return inner_->opens_ahead(); }
   bool opens_dry() const override { return inner_->opens_dry(); }

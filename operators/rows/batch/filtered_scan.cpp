@@ -15,6 +15,7 @@ class WaitingSource final : public SourceOperator, public PauseListener {
   WaitingSource(std::unique_ptr<Operator> source, std::vector<ColumnFilter> filters)
       : source_(std::move(source)), awaited_(std::move(filters)) {}
 
+  void check_start(const StartCheck& check) override { source_->check_start(check); }
   void open(OperatorContext& context) override {
     source_->open(context);
     wake_ = context.waker();
