@@ -211,6 +211,7 @@ class Matrix:
             script = folder / f"job_{number}.sql"
             script.write_text(script_of(combination, source, query, sink), "utf-8")
             options = ["--parallelism", combination.parallelism, *STATES[combination.state], "--state-dir", "state"]
+            options.append("--start-over")  # so the connectors first check their servers, which must change nothing
             job = Job(script, [*options, *source.job_options, "--checkpoint-interval", "30ms"])
             cleanup.callback(job.kill)
             source.on_start(job, "versions" if combination.key == "deduplicated" else "sales")
