@@ -49,7 +49,7 @@ Result<void> MachineServices::keep_bundle(const std::string& sha256, std::string
   std::optional<std::string> piece(bytes);
   const BundlePieces whole = [&]() -> Result<std::optional<std::string>> { return std::exchange(piece, std::nullopt); };
   auto kept = bundles_.put(whole, {.expected = sha256});
-  if (!kept) return kept.error();
+  if (!kept) return Error{kept.error().message, kept.error().details};
   return {};
 }
 

@@ -40,7 +40,7 @@ void print_final_record(std::string_view code, std::initializer_list<std::string
   const auto append = [&](std::initializer_list<std::string_view> parts) {
     for (const std::string_view part : parts) {
       const std::size_t room = static_cast<std::size_t>(line.data() + line.size() - 1 - end);
-      end = std::copy_n(part.data(), std::min(part.size(), room), end);
+      end += part.copy(end, room);
     }
   };
   if (marks_log_records) append({log_mark::kBegin, log_mark::kFinal, code, log_mark::kEnd});
