@@ -9,6 +9,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <weir/base/login_rejected.hpp>
+
 namespace weir::postgres {
 namespace {
 
@@ -328,7 +330,11 @@ void Connection::fail_unreachable(const std::string& reason) const {
   for (const std::string_view before : {" failed: ", "FATAL:  "}) {
     if (const auto at = text.find(before); at != std::string::npos) text.erase(0, at + before.size());
   }
-  throw Failure("cannot reach " + title_ + ": " + text);
+  text.insert(0, "cannot reach " + title_ + ": ");
+  // libpq gives no SQLSTATE for a failed connection. The server reports its version only after a successful login.
+  if (reason.empty() && PQconnectionUsedPassword(handle_.get()) != 0 && PQparameterStatus(handle_.get(), "server_version") == nullptr)
+    throw LoginRejected(text);
+  throw Failure(text);
 }
 
 }  // namespace weir::postgres

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/base/login_rejected.hpp>
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/dataflow/dry_context.hpp>
 #include <weir/dataflow/unclaimed_state.hpp>
@@ -78,7 +79,9 @@ void rehearse_connectors(const Plan& plan, StartCheck::Kind kind) {
       rehearse_connector(node, plan.options.key_groups, kind);
     } catch (const Failure& failure) {
       // Only a fresh job fails because a server is down. Others wait for it.
-      if (kind != StartCheck::Kind::Fresh && dynamic_cast<const PermanentFailure*>(&failure) == nullptr) continue;
+      const bool is_refusal =
+          dynamic_cast<const PermanentFailure*>(&failure) != nullptr || dynamic_cast<const LoginRejected*>(&failure) != nullptr;
+      if (kind != StartCheck::Kind::Fresh && !is_refusal) continue;
       throw Failure("'" + node.name + "' cannot start: " + failure.what(), failure.details());
     }
   }

@@ -203,7 +203,7 @@ class Takeover(SlotTest):
 class RefusedStarts(SlotTest):
     def test_errors_of_connectors_leave_the_checkpoints(self):
         database.run("CREATE TABLE copied (id int PRIMARY KEY)")
-        script = reading(columns=KEYED).replace("TABLE t;", into_copied("TABLE t"))
+        script = "SET 'pipeline.name' = 'copy';" + reading(columns=KEYED).replace("TABLE t;", into_copied("TABLE t"))
         bucket = f"--checkpoint-dir=file://{self.folder}/bucket"
         job = self.start("sql", "-e", script, bucket)
         self.wait_for(job, lambda: database.run("TABLE copied"), "the snapshot")
@@ -214,8 +214,9 @@ class RefusedStarts(SlotTest):
         for password, message in (PASSWORD, "cannot start"), ("wrong", "password authentication failed"):
             self.environment["SHOP_PASSWORD"] = password
             for mode in "--resume", "--start-over":
-                self.changes_nothing(script, message, bucket, mode)
-                self.assertEqual(files_below(self.folder / "bucket"), before)
+                with self.subTest(message, mode=mode):
+                    self.changes_nothing(script, message, bucket, mode)
+                    self.assertEqual(files_below(self.folder / "bucket"), before)
 
 
 class Trials(SlotTest):
