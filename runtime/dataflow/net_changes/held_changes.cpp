@@ -10,7 +10,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kMaxTakenBytes = 2 << 20;  // of one batch, however few rows that is
+constexpr std::size_t kMaxTakenBytes = 2 << 20;  // that one step takes or loads, however few rows that is
 constexpr std::size_t kPrefetchedChanges = 128;  // their entries and rows fit in the L1 cache
 
 /// The inverse of key_group_of().
@@ -30,6 +30,7 @@ HeldChanges::HeldChanges(OperatorState& state, std::int64_t last_sequence)
       groups_(state.scope().ownership.groups),
       last_sequence_(last_sequence) {
   table_.follow([this](const EntryKey& entry, const HeldChange& change) {
+    loaded_bytes_ += change.row.size();
     if (change.sequence <= due_sequence_) loaded_.push({change.sequence, hash_of(entry)});
   });
 }
@@ -108,14 +109,18 @@ void HeldChanges::prefetch_next() {
   table_.locate(std::span(lookups).first(count));
 }
 
+/// The index on disk lists a key under its first change, so a step may load only rows that are due much later. They count towards its limit,
+/// because they can be evicted only between steps.
 std::vector<HeldChange> HeldChanges::take(std::size_t max_changes) {
   std::vector<HeldChange> taken;
   taken.reserve(std::min(max_changes, resident_.size()));
-  for (std::size_t steps = 0, bytes = 0; is_releasing() && steps < max_changes && bytes < kMaxTakenBytes; ++steps) {
+  loaded_bytes_ = 0;
+  std::size_t bytes = 0;
+  for (std::size_t steps = 0; is_releasing() && steps < max_changes && std::max(bytes, loaded_bytes_) < kMaxTakenBytes; ++steps) {
     if (steps % kPrefetchedChanges == 0 && !table_.is_on_disk()) prefetch_next();
     const Due* next = earliest_in_memory();
     if (table_.is_due_on_disk(DueLane::First, next != nullptr ? next->sequence : due_sequence_)) {
-      steps += table_.wake(DueLane::First, due_sequence_).size() / 4;  // they may all have been replaced, and must be evicted again
+      steps += table_.wake(DueLane::First, due_sequence_).size() / 4;
     } else if (next == nullptr) {
       end_release();
     } else if (std::optional<HeldChange> change = remove(pop_earliest())) {

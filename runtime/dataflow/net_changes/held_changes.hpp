@@ -73,7 +73,8 @@ class HeldChanges {
   bool has_omitted_deletion_ = false;
   std::vector<EntryKey> keys_;  // of the prepared batch
   std::vector<Lookup> lookups_;
-  EntryKey removed_key_;  // reuses its memory
+  EntryKey removed_key_;          // reuses its memory
+  std::size_t loaded_bytes_ = 0;  // of rows, since take() began
 
   // Of the release in progress. An element can be listed twice, or refer to a change that has been replaced.
   std::int64_t due_sequence_ = 0;
