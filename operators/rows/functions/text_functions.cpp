@@ -156,8 +156,10 @@ bool pad(std::string& result, std::string_view any_text, std::int64_t signed_siz
   return build_in_utf16(result, any_text, any_padding, [&](auto& out, auto text, auto padding) {
     text = text.substr(0, size);
     if (Where == Side::Right) out += text;
-    for (std::size_t missing = size - text.size(); missing > 0; missing -= std::min(missing, padding.size()))
-      out += padding.substr(0, missing);
+    const std::size_t begin = out.size();
+    const std::size_t end = begin + size - text.size();
+    out += padding.substr(0, end - begin);
+    while (out.size() < end) out.append(out, begin, end - out.size());  // doubles the padding
     if (Where == Side::Left) out += text;
     return true;
   });
