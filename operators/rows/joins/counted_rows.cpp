@@ -83,11 +83,12 @@ Slot CountedRows::find_or_make_large(const RowKey& key) {
   return large_.keys().find(key);
 }
 
-bool CountedRows::change(const RowKey& key, std::string_view row, const Change& change) {
+bool CountedRows::change(JoinInput& input, std::size_t row, const Change& change) {
+  const RowKey& key = input.key(row);
   if (const Slot large = may_page_ ? find_or_make_large(key) : kNoSlot; large != kNoSlot)
-    return large_.change(large, row, {change.sign, change.matches, change.until});
-  key_.assign(key.bytes).append(row);
-  const RowKey whole = key_in(key.hash, key_);
+    return large_.change(large, input.packed(row), {change.sign, change.matches, change.until});
+  const RowKey whole =
+      prepared_.empty() ? key_in(key.hash, key_.assign(key.bytes).append(input.packed(row))) : prepared_[row - first_prepared_];
   if (change.sign < 0) {
     const Slot slot = table_->find(whole);
     if (slot == kNoSlot) return false;
@@ -111,12 +112,19 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
 }
 
 void CountedRows::prepare_changes(JoinInput& input, std::size_t first, std::size_t end) {
-  if (table_->size() < kCachedCountedRows || table_->is_on_disk()) return;
   prepared_.clear();
+  if (table_->size() < kCachedCountedRows || table_->is_on_disk()) return;
+  first_prepared_ = first;
+  prepared_bytes_.clear();
+  prepared_ends_.assign(1, 0);
   for (std::size_t row = first; row < end; ++row) {
-    const RowKey& key = input.key(row);
-    oldest_.prefetch(key.hash);
-    prepared_.push_back({key_in(key.hash, key_.assign(key.bytes).append(input.packed(row))).hash, {}});
+    oldest_.prefetch(input.key(row).hash);
+    prepared_ends_.push_back(prepared_bytes_.append(input.key(row).bytes).append(input.packed(row)).size());
+  }
+  for (std::size_t i = 0; i < end - first; ++i) {
+    const std::uint64_t hash = input.key(first + i).hash;
+    if (const Slot oldest = oldest_.guess(hash); oldest < links_.size()) __builtin_prefetch(&links_[oldest], 1);
+    prepared_.push_back(key_in(hash, {prepared_bytes_.data() + prepared_ends_[i], prepared_ends_[i + 1] - prepared_ends_[i]}));
   }
   table_->prefetch(prepared_);
 }

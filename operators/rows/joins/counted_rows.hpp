@@ -36,9 +36,10 @@ class CountedRows {
     std::int64_t matches = 0;          // the number of matches that the row has now
     std::int64_t until = kLatestTime;  // its expiry time; see stored_deadlines.hpp
   };
-  /// Adds or retracts a row. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no effect.
-  bool change(const RowKey& key, std::string_view row, const Change& change);
-  /// Prefetches the entries that change() will need for a range of the input's rows.
+  /// Adds or retracts a row of the input. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no
+  /// effect.
+  bool change(JoinInput& input, std::size_t row, const Change& change);
+  /// Computes the keys of a range of the input's rows, and prefetches their entries. Until the next call, only these rows may be changed.
   void prepare_changes(JoinInput& input, std::size_t first, std::size_t end);
 
   /// As in RowBucket. The results stay valid until change() or expire().
@@ -99,8 +100,13 @@ class CountedRows {
   RowTable* table_ = nullptr;
   bool may_page_;
   LargeCountedKeys large_;
-  JoinMatches in_page_;           // scratch space
-  std::vector<RowKey> prepared_;  // scratch space; only the hashes are set
+  JoinMatches in_page_;  // scratch space
+
+  // The keys of the entries for the input's rows from `first_prepared_` on, or none.
+  std::size_t first_prepared_ = 0;
+  std::vector<RowKey> prepared_;
+  std::string prepared_bytes_;
+  std::vector<std::size_t> prepared_ends_;
 };
 
 }  // namespace weir::rows

@@ -340,10 +340,9 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
 
   /// Returns true if it is the first copy of the row, or was the last.
   bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t match_count) {
-    const RowKey& key = inputs_[side].key(row);
-    const std::string_view packed = inputs_[side].packed(row);
-    const bool is_only = kept_[side].counted().change(key, packed, {in.sign(row), match_count, expiry_time_[side]});
-    if (hot_[side] && is_only && in.sign(row) > 0) hot_[side]->added(in, row, key, {packed});
+    JoinInput& input = inputs_[side];
+    const bool is_only = kept_[side].counted().change(input, row, {in.sign(row), match_count, expiry_time_[side]});
+    if (hot_[side] && is_only && in.sign(row) > 0) hot_[side]->added(in, row, input.key(row), {input.packed(row)});
     return is_only;
   }
 
