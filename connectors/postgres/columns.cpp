@@ -123,7 +123,9 @@ std::optional<std::string> column_text(const ValueType& type, const void* value)
 }
 
 void append_copy_field(std::string& out, std::string_view text) {
-  for (const char c : text) {
+  const auto* const escaped = std::ranges::find_if(text, [](unsigned char c) { return c < ' ' || c == '\\'; });
+  out += std::string_view(text.begin(), escaped);
+  for (const char c : std::string_view(escaped, text.end())) {
     switch (c) {
       case '\\': out += "\\\\"; break;
       case '\t': out += "\\t"; break;

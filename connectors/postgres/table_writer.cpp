@@ -71,6 +71,7 @@ TableWriter::TableWriter(Connection& server, TableWriting writing)
     field.is_key = std::ranges::count(writing_.key, shape.name) > 0;
     field.is_sent = field.is_key || (!field.column.is_generated && std::ranges::count(writing_.left_out, shape.name) == 0);
     field.is_converted = needs_conversion(field.column, shape);
+    is_verbatim_ &= field.is_sent && !field.is_converted;
     if (field.is_sent && !can_hold(field.column, shape)) {
       throw PermanentFailure(server_.title() + ": column '" + shape.name + "' of '" + writing_.table + "' cannot hold its field; change " +
                              "the type of either: " + field.column.declared + " and " +
@@ -185,16 +186,22 @@ void TableWriter::append_row(CopyData& data, std::string_view line, std::size_t 
   const bool gone = !writing_.layout.key.empty() && line.ends_with('t');
   std::string& out = gone ? data.keys : data.rows;
   const std::size_t begin = out.size();
+  if (!writing_.layout.key.empty()) line.remove_suffix(2);  // the field that says whether the row is gone
+  if (is_verbatim_ && !gone) out.append(line) += '\t';
+  else append_fields(out, line, gone);
+  if (!direct_) out.append(gone ? "t\t" : "f\t").append(std::to_string(number));
+  else if (out.size() > begin) out.pop_back();
+  out += '\n';
+}
+
+void TableWriter::append_fields(std::string& out, std::string_view line, bool only_key) const {
   for (const Field& field : fields_) {
     const std::string_view text = take_copy_field(line);
-    if (!field.is_sent || (gone && !field.is_key)) continue;
+    if (!field.is_sent || (only_key && !field.is_key)) continue;
     if (field.is_converted && text != kCopyNull) append_copy_field(out, text_for(field.column, field.shape, copy_field_text(text)));
     else out += text;
     out += '\t';
   }
-  if (!direct_) out.append(gone ? "t\t" : "f\t").append(std::to_string(number));
-  else if (out.size() > begin) out.pop_back();
-  out += '\n';
 }
 
 /// If the server rejects the rows, they are retried in ever smaller groups, in their original order. That isolates the bad rows, and lets a

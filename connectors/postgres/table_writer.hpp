@@ -68,6 +68,7 @@ class TableWriter {
   };
 
   void append_row(CopyData& data, std::string_view line, std::size_t number) const;
+  void append_fields(std::string& out, std::string_view line, bool only_key) const;
   std::string create_statement() const;
   std::string staged() const { return "pg_temp." + writing_.temporary; }
   std::string last_rows(const std::string& condition) const;
@@ -85,7 +86,8 @@ class TableWriter {
   Connection& server_;
   const TableWriting writing_;
   std::vector<Field> fields_;
-  bool direct_ = false;  // no temporary table is needed
+  bool direct_ = false;      // no temporary table is needed
+  bool is_verbatim_ = true;  // all fields are sent as they were staged
   std::string copy_;
   std::string copy_keys_;
   std::string merge_;
