@@ -7,6 +7,9 @@
 The engines run the same scripts (kafka-sql/) in turns, at parallelism 1 with a checkpoint every second. They share the last core, and
 the servers have the first. A round reads a large and a small input: the difference in the engine's processor time is free of start-up
 and planning. Flink stays in one process, which two runs warm up.
+
+On a shared machine, rounds differ by more than two builds do. With --together, both builds run at the same time, so that the machine's
+speed affects them equally. Only their ratio is then meaningful.
 """
 
 import argparse
@@ -14,7 +17,6 @@ import hashlib
 import itertools
 import os
 import random
-import resource
 import shutil
 import signal
 import socket
@@ -22,6 +24,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 from statistics import median
@@ -161,14 +164,19 @@ class Flink(sql_peers.Flink):
 
 def weir_at(program):
     def run(script):
-        before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-        call(kafka.on_core(-1, [program, "sql", script, "--quiet"]))
-        return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
+        command = kafka.on_core(-1, [program, "sql", script, "--quiet"])
+        with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as process:
+            errors = process.stderr.read()
+            _, status, usage = os.wait4(process.pid, 0)
+        if status != 0:
+            raise Failure(f"{program} failed: {errors}")
+        return usage.ru_utime + usage.ru_stime
 
     return run
 
 
 def write_script(name, work, values):
+    work.mkdir(exist_ok=True)
     shutil.rmtree(work / "state", ignore_errors=True)
     settings = {
         "parallelism.default": 1,
@@ -190,13 +198,17 @@ def measure(name, pipeline, engines, work, options):
 
     def run(engine, size):
         target = targets[engine, size] = pipeline.new_target()
-        return engines[engine](write_script(name, work, pipeline.values | {"BROKERS": pipeline.brokers, "SIZE": size, "TARGET": target}))
+        values = pipeline.values | {"BROKERS": pipeline.brokers, "SIZE": size, "TARGET": target}
+        return engines[engine](write_script(name, work / engine.replace(" ", "-"), values))
 
     for size in (small, large) if "Flink" in engines else ():
         run("Flink", size)
     for number in range(options.rounds):
-        for engine in reversed(engines) if number % 2 else engines:
-            costs[engine].append((run(engine, large) - run(engine, small)) / (large - small) * 1e9)
+        order = list(reversed(engines) if number % 2 else engines)
+        with ThreadPoolExecutor(len(order) if options.together else 1) as pool:
+            seconds = [list(pool.map(run, order, itertools.repeat(size))) for size in (large, small)]
+        for engine, of_large, of_small in zip(order, *seconds, strict=True):
+            costs[engine].append((of_large - of_small) / (large - small) * 1e9)
             print(f"  {name} on {engine}, round {number}: {costs[engine][-1]:.0f} ns a message", flush=True)
     written = {engine: pipeline.written(targets[engine, large]) for engine in engines}
     if set(written.values()) != {(wanted[0], wanted[1] or written["Weir"][1])}:
@@ -207,6 +219,9 @@ def measure(name, pipeline, engines, work, options):
         print(
             f"{name}: processor time per message, {engine}: {median(all_):.0f} ns ({min(all_):.0f} to {max(all_):.0f}){ratio}", flush=True
         )
+    if options.against:
+        changes = [own / other - 1 for own, other in zip(costs["Weir"], costs["the other build"], strict=True)]
+        print(f"{name}: against the other build, by round: {median(changes):+.1%} ({min(changes):+.1%} to {max(changes):+.1%})")
 
 
 def read_options():
@@ -217,6 +232,7 @@ def read_options():
     parser.add_argument("--guarantee", choices=["at-least-once", "exactly-once"], default="at-least-once", help="of the copy")
     parser.add_argument("--compression", choices=["none", "lz4", "zstd"], default="lz4", help="of the copy's output")
     parser.add_argument("--against", type=Path, metavar="PROGRAM", help="also run this weir of another build")
+    parser.add_argument("--together", action="store_true", help="run both builds at once instead of in turns, without Flink")
     parser.add_argument("--without-flink", action="store_true")
     parser.add_argument("--weir", type=Path, metavar="PROGRAM", help="default: build/bin/weir, which is built first")
     return parser.parse_args()
@@ -232,7 +248,7 @@ def main():
         engines = {"Weir": weir_at(options.weir)}
         if options.against:
             engines["the other build"] = weir_at(options.against)
-        if not options.without_flink:
+        if not options.without_flink and not options.together:
             engines["Flink"] = Flink(stack)
         brokers = kafka.start_broker(stack, work)
         for name in options.pipelines:
