@@ -9,7 +9,7 @@ the servers have the first. A round reads a large and a small input: the differe
 and planning. Flink stays in one process, which two runs warm up.
 
 On a shared machine, rounds differ by more than two builds do. With --together, both builds run at the same time, so that the machine's
-speed affects them equally. Only their ratio is then meaningful.
+speed affects them equally. Each has half a core and half as frequent checkpoints, and only their ratio is meaningful.
 """
 
 import argparse
@@ -175,12 +175,12 @@ def weir_at(program):
     return run
 
 
-def write_script(name, work, values):
+def write_script(name, work, values, interval_s):
     work.mkdir(exist_ok=True)
     shutil.rmtree(work / "state", ignore_errors=True)
     settings = {
         "parallelism.default": 1,
-        "execution.checkpointing.interval": "1s",
+        "execution.checkpointing.interval": f"{interval_s}s",
         "execution.checkpointing.dir": (work / "state").as_uri(),
     }
     text = "".join(f"SET '{key}' = '{value}';\n" for key, value in settings.items()) + (SCRIPTS / f"{name}.sql").read_text()
@@ -195,17 +195,18 @@ def measure(name, pipeline, engines, work, options):
     wanted = pipeline.fill(large)
     pipeline.fill(small)
     targets, costs = {}, {engine: [] for engine in engines}
+    concurrency = len(engines) if options.together else 1
 
     def run(engine, size):
         target = targets[engine, size] = pipeline.new_target()
         values = pipeline.values | {"BROKERS": pipeline.brokers, "SIZE": size, "TARGET": target}
-        return engines[engine](write_script(name, work / engine.replace(" ", "-"), values))
+        return engines[engine](write_script(name, work / engine.replace(" ", "-"), values, concurrency))
 
     for size in (small, large) if "Flink" in engines else ():
         run("Flink", size)
     for number in range(options.rounds):
         order = list(reversed(engines) if number % 2 else engines)
-        with ThreadPoolExecutor(len(order) if options.together else 1) as pool:
+        with ThreadPoolExecutor(concurrency) as pool:
             seconds = [list(pool.map(run, order, itertools.repeat(size))) for size in (large, small)]
         for engine, of_large, of_small in zip(order, *seconds, strict=True):
             costs[engine].append((of_large - of_small) / (large - small) * 1e9)
