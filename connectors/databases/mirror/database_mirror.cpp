@@ -131,7 +131,9 @@ MirrorWriterPtr make_database_mirror(const ConnectTarget& connect, const MirrorP
   const auto publisher = [connect, policy, log](const PublisherContext& context) {
     return std::make_unique<MirrorPublisher>(connect(context), policy, log, context.sink);
   };
-  return make_mirror_writer({.encode = stage_mirrored, .connect = publisher, .buffer_bytes = buffer_bytes, .check_start = check}, log);
+  StagingOptions staging{.encode = stage_mirrored, .connect = publisher, .buffer_bytes = buffer_bytes};
+  staging.check_start = check;  // in the initializer, g++ 12 wrongly warns of an uninitialized member
+  return make_mirror_writer(std::move(staging), log);
 }
 
 }  // namespace weir::databases
