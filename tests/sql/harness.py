@@ -31,6 +31,8 @@ def printed_by(process):
 
 
 class WeirTest(unittest.TestCase):
+    wait_seconds = SECONDS
+
     def setUp(self):
         # The workers of a killed node may write for a moment longer.
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
@@ -74,7 +76,7 @@ class WeirTest(unittest.TestCase):
         began = time.monotonic()
         while not condition():
             waited = time.monotonic() - began
-            if waited > SECONDS:
+            if waited > self.wait_seconds:
                 self.fail("\n".join([f"{what} did not come", *(printed_by(process)[-2000:] for process in self.started)]))
             time.sleep(min(0.05 + waited / 10, 0.2))  # many conditions start a process
 

@@ -83,7 +83,20 @@ class Captured(UsedTable):
 
     @long_only
     def test_a_commit_can_exceed_every_buffer_and_the_memory(self):
+        self.wait_seconds *= 3  # each commit takes the job and the server over a minute of processor time
         self.rename_with_long_titles(40_000, 10_000, "--state", "disk", *worker_memory("300MB"))
+
+    @long_only
+    def test_many_tasks_write_to_a_slow_server(self):
+        self.fill(5000)
+        job = self.run_on(self.script(JOIN), 64)
+        self.await_name(job, "grain")
+        database.run("""CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(2); RETURN NULL; END $$;
+            CREATE TRIGGER delay AFTER UPDATE ON wide EXECUTE FUNCTION delay(); UPDATE categories SET name = 'cereal' WHERE id = 1""")
+        self.wait_for(job, lambda: self.count("pg_stat_activity WHERE wait_event = 'PgSleep'") > 0, "a commit in progress")
+        self.kill(job)
+        self.await_name(self.run_on(self.script(JOIN), 7, "--resume"), "cereal")
+        self.assert_intact()
 
     def test_a_skipped_row_deletes_no_other(self):
         self.fill(50)
