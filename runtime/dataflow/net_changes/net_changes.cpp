@@ -207,9 +207,11 @@ class NetChanges : public Operator, public ChangeHolder {
   bool may_write_early() const {
     return options_.hold == Hold::UntilCommit && !has_ended_ && (!options_.has_deletions || (options_.is_copy && !has_committed_));
   }
+  /// A snapshot yields to a full sink, since its consistent barrier releases the rest. A job without deletions may never have such a barrier.
   void write_early() {
     held_->begin_release(options_.has_deletions ? Until::FirstDeletion : Until::End);
-    while (held_->is_releasing()) pass_on(kReleasedRecords);
+    while (held_->is_releasing() && (!options_.has_deletions || sink_has_room())) pass_on(kReleasedRecords);
+    continue_release();
     added_bytes_ = 0;
   }
 
@@ -221,8 +223,9 @@ class NetChanges : public Operator, public ChangeHolder {
 
   /// A sink that does not accept records wakes the task itself, or sets a timer.
   void continue_release() {
-    if (held_->is_releasing() && !paused_until_ && sink_->accepts(0)) wake_();
+    if (held_->is_releasing() && sink_has_room()) wake_();
   }
+  bool sink_has_room() const { return !paused_until_ && sink_->accepts(0); }
 
   const std::unique_ptr<Operator> sink_;
   NetChangeOptions options_;
