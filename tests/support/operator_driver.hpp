@@ -26,6 +26,7 @@ struct DriverOptions {
   EventTime watermark = EventTime::min();
   std::int64_t now_ms = 0;
   std::shared_ptr<StateDisk> disk = disk_of_tests();  // null keeps the state in memory
+  TaskServices* services = nullptr;                   // null gives the defaults
 };
 
 /// A task's part of a snapshot.
@@ -45,6 +46,7 @@ class OperatorDriver final : public OperatorContext {
     relieve();
     operator_->process(std::move(batch), input);
   }
+  Operator& driven() { return *operator_; }
   /// One call of on_watermark.
   Progress step_watermark(EventTime time);
   /// Moves the clock and makes one call of on_processing_time if that was asked for.
@@ -86,6 +88,7 @@ class OperatorDriver final : public OperatorContext {
     if (!wake_ || time < *wake_) wake_ = time;
   }
   Waker waker() override { return [] {}; }
+  TaskServices& task_services() override { return options_.services != nullptr ? *options_.services : OperatorContext::task_services(); }
 
  private:
   /// On disk: a few steps, so that some calls find a flush under way.

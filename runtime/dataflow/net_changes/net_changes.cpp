@@ -196,6 +196,8 @@ class NetChanges : public Operator, public ChangeHolder {
   void limit_holding() {
     const ProcessingTime now = context_->now();
     if (!context_->checkpointed() && !release_at_ && !held_->empty()) context_->wake_at(release_at_.emplace(now + kHoldWithoutCheckpoints));
+    // A full sink slows its input batch by batch, which has no effect on rows that collect here.
+    if (paused_until_ && !options_.has_deletions && may_write_early()) write_early();
     if (added_bytes_ < task_->buffer_limit(kSinkBufferBytes) / 2) return;
     if (may_write_early()) write_early();
     if (now < next_request_) return;
