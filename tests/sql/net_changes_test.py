@@ -62,10 +62,10 @@ class UsedTable(ScriptTest, ClusterTest):
     def await_name(self, job, name):
         self.await_rows(job, f"name = '{name}'", self.products)
 
-    def assert_intact(self):
+    def assert_intact(self, checkpoints_per_commit=1):
         self.assertEqual(self.count("wide JOIN reviews USING (id) WHERE checked"), self.products + 1)
         self.assertEqual(database.run("SELECT * FROM audit WHERE action <> 'UPDATE' OR id = 0 LIMIT 5"), [])
-        self.assertEqual(database.run("SELECT id FROM audit GROUP BY commit, id HAVING count(*) > 1 LIMIT 5"), [])
+        self.assertEqual(database.run(f"SELECT id FROM audit GROUP BY commit, id HAVING count(*) > {checkpoints_per_commit} LIMIT 5"), [])
 
 
 class Captured(UsedTable):
@@ -95,8 +95,10 @@ class Captured(UsedTable):
             CREATE TRIGGER delay AFTER UPDATE ON wide EXECUTE FUNCTION delay(); UPDATE categories SET name = 'cereal' WHERE id = 1""")
         self.wait_for(job, lambda: self.count("pg_stat_activity WHERE wait_event = 'PgSleep'") > 0, "a commit in progress")
         self.kill(job)
-        self.await_name(self.run_on(self.script(JOIN), 7, "--resume"), "cereal")
-        self.assert_intact()
+        database.run("UPDATE categories SET name = 'oats' WHERE id = 1")
+        self.await_name(self.run_on(self.script(JOIN), 7, "--resume"), "oats")
+        self.assert_intact(checkpoints_per_commit=2)  # the sink may catch up on both renames at once
+        self.assertEqual(database.run("SELECT id FROM audit GROUP BY id HAVING count(*) > 3 LIMIT 5"), [])  # one write for each name
 
     def test_a_skipped_row_deletes_no_other(self):
         self.fill(50)
