@@ -59,6 +59,13 @@ class StagedTable final : public Table {
     bytes_ = 0;
     for (const SharedRows& piece : unwritten_) bytes_ += piece->rows.size();
   }
+  /// The pieces that have been spilled or published, but stay in memory until the snapshot in progress has written them.
+  std::size_t retained_bytes() const {
+    if (written_) return 0;
+    std::size_t bytes = 0;
+    for (const SharedRows& piece : unwritten_) bytes += piece.use_count() == 1 ? piece->rows.size() : 0;
+    return bytes;
+  }
 
   void freeze(SnapshotMode) override { written_ = false; }
   bool write_some(std::size_t, const ChunkSink& sink) override {
@@ -306,8 +313,9 @@ void StagedSink::end_batch() {
 bool StagedSink::accepts() const {
   const Outbox::Status status = opened_->outbox.status();
   if (status.checking || (options_.can_encode && !options_.can_encode())) return false;
-  if (status.bytes + pieces_bytes_ + rows_.size() < opened_->buffer_bytes(options_)) return true;
-  return !status.makes_room && context_->now() >= next_batch_ && !opened_->task->lacks_memory();
+  const std::size_t retained = opened_->table.retained_bytes();
+  if (status.bytes + retained + pieces_bytes_ + rows_.size() < opened_->buffer_bytes(options_)) return true;
+  return retained == 0 && !status.makes_room && context_->now() >= next_batch_ && !opened_->task->lacks_memory();
 }
 
 void StagedSink::on_processing_time(ProcessingTime now) {
