@@ -182,7 +182,7 @@ class Matrix:
         self.folder, self.seconds, self.changelog = folder, seconds, make_changelog(SEED)
         self.servers = {kind: kind() for kind in {kind for each in chosen for kind in each.servers}}
         self.formats = {name: FORMATS[name](self.servers) for name in {each.format for each in chosen}}
-        self.shared = {}
+        self.shared, self.known_keys = {}, {}
         for each in chosen:
             if not each.reader.live and (each.transport, each.format) not in self.shared:
                 self.shared[each.transport, each.format] = self.make_source(each, f"shared_{len(self.shared)}", self.changelog)
@@ -191,6 +191,13 @@ class Matrix:
         source = combination.reader(name, self.formats[combination.format], self.servers, self.folder)
         source.add(changes)
         return source
+
+    def used_keys(self, combination, query, source):
+        """They are costly to compute, and depend only on the query and the form of the changelog."""
+        form = combination.has_all_versions, source.appends(source.format), source.upserts, source.bounded, len(source.messages)
+        if (combination.query, form) not in self.known_keys:
+            self.known_keys[combination.query, form] = used_keys(combination, query, source)
+        return self.known_keys[combination.query, form]
 
     def fault_of(self, combination, number):
         """Empty if the sink gets the rows of the model."""
@@ -206,7 +213,7 @@ class Matrix:
             folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory(dir=self.folder)))
             sink = combination.writer(f"results_{number}", query, self.servers, folder)
             if sink.takes == "upserts":
-                sink.occupy(*used_keys(combination, query, source))
+                sink.occupy(*self.used_keys(combination, query, source))
 
             script = folder / f"job_{number}.sql"
             script.write_text(script_of(combination, source, query, sink), "utf-8")
@@ -227,7 +234,7 @@ class Matrix:
                 job.process.terminate()  # it stops with a checkpoint, after which the sink must still have these rows
             fault = fault or job.fault_at_end(sink, wanted(), self.seconds)
             if sink.takes == "upserts" and not fault:
-                fault = sink.damage(used_keys(combination, query, source)[0])
+                fault = sink.damage(self.used_keys(combination, query, source)[0])
             if fault:
                 return f"{fault}\n{script.read_text('utf-8')}"
             sink.drop()
