@@ -1,6 +1,7 @@
 #include <weir/rabbitmq/rabbitmq.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <deque>
 
 #include <poll.h>
@@ -19,6 +20,7 @@ constexpr std::size_t kBatchBytes = 256 << 10;    // received at a time
 constexpr std::uint16_t kStreamPrefetch = 5'000;  // messages on their way; more only fill the broker's memory
 constexpr std::size_t kMostUnconfirmed = 2'000;   // many share one sync of the broker's disk; a broken connection may double as many
 constexpr Duration kLastMessageWithin{2'000};     // a stream that has it sends it at once
+constexpr Duration kRenewAfter{5'000};            // of silence, at the earliest; each renewal delivers one message again
 constexpr std::uint64_t kSegmentHead = 1;         // offsets that a stream takes for itself where a segment begins
 constexpr std::uint64_t kHarmlessDeliveries = 2;  // as any job has that is restarted
 
@@ -38,7 +40,7 @@ class Consumer : public QueueInput {
   /// Takes the place of the subscription before, since the prefetch count of one cannot be changed. That one ends last: a queue may be
   /// deleted with its last consumer.
   void subscribe(const std::string& queue, std::uint16_t prefetch, const amqp_table_t& arguments) {
-    const std::string before = std::exchange(tag_, "weir-" + std::to_string(prefetch));
+    const std::string before = std::exchange(tag_, "weir-" + std::to_string(++subscriptions_));
     amqp_basic_qos(connection_.state(), kChannel, 0, prefetch, 0);
     connection_.check_answer();
     amqp_basic_consume(connection_.state(), kChannel, name_bytes(queue), bytes_of(tag_), 0, 0, 0, arguments);
@@ -70,6 +72,7 @@ class Consumer : public QueueInput {
   Connection connection_;
   MessageAssembler assembler_;
   std::string tag_;  // of the subscription
+  std::uint64_t subscriptions_ = 0;
 };
 
 /// Each end of a connection counts as a delivery of all its unacknowledged messages, and a quorum queue drops those that reach its delivery
@@ -146,7 +149,9 @@ class StreamConsumer final : public QueueInput {
       messages.push_back(std::move(message));
     }
     if (received_ > before) consumer_.acknowledge(received_);
-    if (received_ == 0 && last_) await_last_message();
+    silent_receives_ = messages.empty() ? silent_receives_ + 1 : 0;
+    if (received_ > 0) renew_silent_subscription();
+    else if (last_) await_last_message();
     return messages;
   }
   void keep_alive() override { consumer_.keep_alive(); }
@@ -171,9 +176,16 @@ class StreamConsumer final : public QueueInput {
     throw Failure(peer() + " does not report where '" + queue_ + "' begins");
   }
 
+  /// If the broker's reader once misses its next segment, as when retention overtakes it, it stops for good and reports nothing. A new
+  /// subscription continues, or reveals the gap. The intervals double while the stream is idle.
+  void renew_silent_subscription() {
+    if (silent_receives_ >= kRenewAfter / kReceiveLimit && std::has_single_bit(silent_receives_))
+      subscribe_at_last(consumer_, kStreamPrefetch);
+  }
+
   /// A stream that ends before the offset is silent until it has grown that far. So is a slow broker, so this is no failure yet.
   void await_last_message() {
-    if (++silent_receives_ != kLastMessageWithin / kReceiveLimit) return;
+    if (silent_receives_ != kLastMessageWithin / kReceiveLimit) return;
     warn(source_, to_text(lost(PositionLoss::WentBack,
                                "is not delivered again; unless the broker is slow, nothing is read until the job fails there")));
   }
@@ -200,7 +212,7 @@ class StreamConsumer final : public QueueInput {
   std::optional<std::uint64_t> last_;  // offset
   std::uint64_t last_hash_ = 0;        // of the message there when this connection began
   std::uint64_t received_ = 0;         // messages
-  std::int64_t silent_receives_ = 0;   // before the first
+  std::uint32_t silent_receives_ = 0;  // since the last new message
 };
 
 class ExchangeOutput final : public QueueOutput {

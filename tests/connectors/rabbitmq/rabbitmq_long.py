@@ -16,7 +16,8 @@ def setUpModule():
     global rabbit
     stream = {"x-queue-type": "stream"}
     streams = dict.fromkeys(["log", "stream_in", "stream_out", "queue_out", "users", "versions"], stream)
-    short = stream | {"x-max-length-bytes": 20_000, "x-stream-max-segment-size-bytes": 10_000}
+    streams["segmented"] = stream | {"x-stream-max-segment-size-bytes": 10_000}
+    short = streams["segmented"] | {"x-max-length-bytes": 20_000}
     rabbit = Rabbit({"sales": {}, "routed": {}, "queue_in": {"x-queue-type": "quorum"}, "short": short, **streams})
 
 
@@ -93,6 +94,17 @@ class Queues(QueueTest):
         self.wait_until(has_ended, "the failure")
         self.assertEqual(job.poll(), 1)
         self.assertIn("the stream no longer has that message", printed_by(job)[-2000:])
+
+    def test_a_stream_continues_after_the_broker_has_missed_a_segment(self):
+        table = rabbit.table("segmented", "n STRING", "'stream' = 'segmented', 'format' = 'csv'")
+        for letter in "abc":  # each fills a segment
+            self.sql(table + f"INSERT INTO segmented VALUES (REPEAT('{letter}', 20000));")
+        segment = next(file for file in rabbit.folder.rglob("*.segment") if b"b" * 20000 in file.read_bytes())
+        hidden = segment.rename(self.folder / "segment")
+        job = self.follow(table + "SELECT LEFT(n, 1) FROM segmented;")
+        self.wait_for(job, lambda: rows_printed_by(job), "the first row")
+        hidden.rename(segment)
+        self.assertEqual(self.first_rows(job, 3), ["+I[a]", "+I[b]", "+I[c]"])
 
     def test_a_missing_queue_is_named(self):
         table = rabbit.table("t", "n INT", "'queue' = 'nowhere', 'format' = 'json'")
