@@ -73,7 +73,10 @@ class TroubleTest(unittest.TestCase):
             return squeezed("".join(re.findall(r"^diagnosis +(.*)$", stage.weir("job", case.name), re.MULTILINE)))
 
         stage.wait_until(lambda: agrees(by_command), f"the sentence of {case.name} from weir job")
-        stage.wait_until(lambda: agrees(lambda: squeezed(stage.weir("jobs"))), f"the sentence of {case.name} from weir jobs")
+        if case.name == "rate-limited":  # for a healthy job, the list prefers its message to its diagnosis
+            self.assertRegex(stage.weir("jobs"), r"rate-limited .* 'clicks' is limited")
+        else:
+            stage.wait_until(lambda: agrees(lambda: squeezed(stage.weir("jobs"))), f"the sentence of {case.name} from weir jobs")
         self.browser.until(lambda: agrees(lambda: self.on_first_page(job)), f"the sentence of {case.name}")
         print(f"{case.name}: {max(said)}", flush=True)
 
