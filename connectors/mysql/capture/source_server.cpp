@@ -1,6 +1,7 @@
 #include <weir/mysql/source_server.hpp>
 
 #include <algorithm>
+#include <array>
 
 #include <mysqld_error.h>
 
@@ -29,6 +30,14 @@ binlog::GtidSet gtids_in(const std::optional<std::string>& text) {
   const auto gtids = binlog::GtidSet::parse(text.value_or(""));
   if (!gtids) throw PermanentFailure("MySQL: the server reports a malformed set of GTIDs: " + *text);
   return *gtids;
+}
+
+/// DDL appears in the binary log before information_schema shows its result. It holds the table's metadata lock until then.
+void await_ddl(Connection& connection, const TableName& name) try {
+  connection.run("SHOW CREATE TABLE " + quote_table(name));
+} catch (const ServerError& error) {
+  constexpr std::array<unsigned, 4> kInvisible{ER_NO_SUCH_TABLE, ER_BAD_DB_ERROR, ER_TABLEACCESS_DENIED_ERROR, ER_DBACCESS_DENIED_ERROR};
+  if (std::ranges::count(kInvisible, error.code()) == 0 && error.code() != ER_VIEW_INVALID) throw;
 }
 
 }  // namespace
@@ -172,7 +181,10 @@ bool SourceServer::has_consistent_reads(const TableName& name) {
 }
 
 std::optional<TableSchema> SourceServer::current_schema(const TableName& name) {
-  if (describe(name).empty()) return std::nullopt;
+  if (describe(name).empty()) {
+    await_ddl(connection_, name);
+    if (describe(name).empty()) return std::nullopt;
+  }
   try {
     const std::vector<Token> tokens = tokenize(connection_.run("SHOW CREATE TABLE " + quote_table(name)).at(0).at(1).value_or(""), 0);
     const StatementContext context{dialect_, name.database};

@@ -97,6 +97,14 @@ class Schemas(CaptureTest):
         self.expect(job, "RENAME TABLE t_9 TO t_8, t_1x TO t_4", "+I[shop, t_4, b]")
         self.expect_warning(job, "table 'shop2.t_2' was dropped")
 
+    def test_a_table_is_found_while_its_rename_is_logged_but_not_visible(self):
+        self.only_on("MySQL")
+        self.server.run("CREATE TABLE t_1 AS SELECT 'a' AS s; CREATE TABLE staged AS SELECT 'b' AS s")
+        job = self.follow(f"CREATE TABLE t (s STRING) WITH ({self.server.capture_options('t_[0-9]+')}); SELECT * FROM t;")
+        self.expect(job, "", "+I[a]")
+        self.set_global("binlog_group_commit_sync_delay", 1000000)
+        self.expect(job, "RENAME TABLE staged TO t_2", "+I[b]")
+
     def test_cascades_are_read_or_warned_of(self):
         self.server.run("""CREATE TABLE p (id INT PRIMARY KEY);
                            CREATE TABLE t (id INT, FOREIGN KEY (id) REFERENCES p (id) ON DELETE CASCADE);
