@@ -7,6 +7,7 @@
 #include <weir/encoding/ascii.hpp>
 #include <weir/lake/catalog_library.hpp>
 #include <weir/lake/hadoop_catalog.hpp>
+#include <weir/lake/renaming_writers.hpp>
 #include <weir/lake/table_storage.hpp>
 
 namespace weir::lake {
@@ -93,8 +94,10 @@ class HadoopTable final : public IcebergTableHandle {
     try {
       const bool created = folder_->create("metadata/" + name, bytes);
       is_sent = true;
-      // A request that was sent twice may have met its own file.
-      if (!created) {
+      const auto directory = folder_->local_path("metadata");
+      if (created && directory) await_renaming_writers(*directory);
+      // A request that was sent twice may have met its own file, and a local file may have been replaced.
+      if (!created || (directory && !MetadataFingerprint(bytes).matches(*folder_, "metadata/" + name))) {
         const std::string stored = required_file(*folder_, "metadata/" + name);
         if (stored != bytes) return stored.empty() ? CatalogCommit{.reason = "the table already has later versions"} : conflict();
       }
@@ -164,7 +167,7 @@ class HadoopTable final : public IcebergTableHandle {
     std::vector<ListedFile> files = folder_->list_files("metadata", "v");
     if (!metadata_) {
       for (const std::string& name : folder_->list("metadata", "0")) {
-        if (name.ends_with(".metadata.json"))
+        if (name.ends_with(".metadata.json") && !is_temporary_metadata(name))
           throw PermanentFailure("its versions are managed by a catalog, such as " + name + "; access it with 'catalog-type' = 'rest'");
       }
     }

@@ -4,6 +4,7 @@
 import gzip
 import json
 import operator
+import os
 import unittest
 import zlib
 from datetime import date, datetime, timedelta
@@ -48,6 +49,33 @@ class FormatTest(OfIceberg):
         manifests = {manifest.manifest_path: manifest for snapshot in table.snapshots() for manifest in snapshot.manifests(table.io)}
         data = [entry.data_file.file_path for manifest in manifests.values() for entry in manifest.fetch_manifest_entry(table.io)]
         return {local(url) for url in [*manifests, *data, *(snapshot.manifest_list for snapshot in table.snapshots())]}
+
+
+class RenamingWriter(FormatTest):
+    """Spark writes a temporary file, checks that the next version does not exist, and then renames the file."""
+
+    def begin_commit(self):
+        self.append(1)
+        metadata = json.loads(self.metadata_file().read_text())
+        metadata["properties"]["owner"] = "spark"
+        temporary = self.place / "metadata/0b7c2a54-52f1-4d0e-9c6b-3f8e1a2d4c60.metadata.json"
+        temporary.write_text(json.dumps(metadata))
+        return temporary
+
+    def test_a_version_that_the_rename_replaces_is_committed_again(self):
+        temporary = self.begin_commit()
+        contested = temporary.with_name(f"v{self.version() + 1}.metadata.json")
+        job = self.run_on(self.table() + "INSERT INTO copied VALUES (2, 0);", 1)
+        self.wait_for(job, lambda: temporary.touch() or contested.exists(), "the job's version")
+        temporary.rename(contested)
+        self.assertEqual(job.wait(self.wait_seconds), 0, printed_by(job))
+        self.assertEqual(self.selected(), [1, 2])
+        self.assertEqual(json.loads(self.metadata_file().read_text())["properties"]["owner"], "spark")
+
+    def test_an_abandoned_file_is_ignored(self):
+        os.utime(self.begin_commit(), (0, 0))
+        self.append(2)
+        self.assertEqual(self.selected(), [1, 2])
 
 
 class Partitions(FormatTest):
