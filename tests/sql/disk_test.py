@@ -263,13 +263,38 @@ class Cluster(ClusterTest):
     def times_said(self, words):
         return sum(printed_by(process).count(words) for process in self.started)
 
+    def add_rows(self, name, rows):
+        (self.folder / "rows").write_text("".join(f"{k},{text}\n" for k, text in rows))
+        (self.folder / "rows").rename(self.folder / "texts" / name)
+        for k, text in rows:
+            self.greatest[k] = max(text, self.greatest.get(k, ""))
+        wanted = Counter(text[0] for text in self.greatest.values())
+        lines = sorted(f'{{"first":"{first}","n":{n}}}' for first, n in wanted.items())
+        self.wait_until(lambda: sorted(row for _, row in +written_rows.rows_in(self.folder / "firsts")) == lines, "the counts")
+
+    def new_bytes(self):
+        recent = self.checkpoints("texts").get("recent") or []
+        return {run["id"]: run["new_bytes"] for run in recent if run["status"] == "complete"}
+
+    def submit_texts(self):
+        """The state is too large for the first checkpoint after a restore to rewrite all of it."""
+        self.greatest = {}
+        self.start_nodes(3)
+        (self.folder / "texts").mkdir()
+        script = f"""
+            CREATE TABLE t (k INT, text STRING)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/texts', 'format' = 'csv', 'source.monitor-interval' = '50 ms');
+            CREATE TABLE firsts (`first` STRING, n BIGINT)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/firsts', 'format' = 'debezium-json',
+              'sink.rolling-policy.rollover-interval' = '50 ms');
+            INSERT INTO firsts SELECT LEFT(text, 1), COUNT(*) FROM (SELECT MAX(text) AS text FROM t GROUP BY k) GROUP BY LEFT(text, 1)"""
+        self.weir("submit", self.script("texts.sql", script), "--parallelism", "3", "--state", "disk", "--state-memory", "256KiB")
+        for name in "ab":
+            self.add_rows(name, [(k, self.chance.randbytes(250).hex()) for k in range(8000)])
+
     @long_only
     def test_a_lost_node_costs_copies_of_its_parts_and_no_whole_checkpoint(self):
-        self.start_nodes(3)
-        self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3", *ON_DISK)
-        self.step()
-        self.wait_until(lambda: len({copy.parts[-5] for copy in self.folder.glob("n*/jobs/1/scratch/*.copy")}) == 3, "the stores")
-        self.step()
+        self.submit_texts()
         self.kill(self.nodes[2])
         self.wait_until(lambda: self.times_said("are fully replicated again") == 1, "the copies")
 
@@ -278,7 +303,7 @@ class Cluster(ClusterTest):
         shutil.rmtree(self.folder / "n1/jobs")
         self.nodes[1] = self.start(*self.nodes[1].args[1:])
         self.wait_until(lambda: self.times_said("are fully replicated again") == 2, "the copies")
-        self.step()
+        self.add_rows("all", [(k, "c") for k in range(8000)])
         self.assertEqual(self.times_said("cannot be copied"), 0)
 
     def test_a_savepoint_of_a_job_that_runs_on_has_all_state(self):
@@ -294,43 +319,18 @@ class Cluster(ClusterTest):
 
     @long_only
     def test_no_checkpoint_is_whole_after_a_savepoint_a_new_leader_or_a_rescale(self):
-        def add_rows(name, rows):
-            (self.folder / "rows").write_text("".join(f"{k},{text}\n" for k, text in rows))
-            (self.folder / "rows").rename(self.folder / "texts" / name)
-            for k, text in rows:
-                greatest[k] = max(text, greatest.get(k, ""))
-            wanted = Counter(text[0] for text in greatest.values())
-            lines = sorted(f'{{"first":"{first}","n":{n}}}' for first, n in wanted.items())
-            self.wait_until(lambda: sorted(row for _, row in +written_rows.rows_in(self.folder / "firsts")) == lines, "the counts")
-
-        def new_bytes():
-            recent = self.checkpoints("texts").get("recent") or []
-            return {run["id"]: run["new_bytes"] for run in recent if run["status"] == "complete"}
-
-        greatest = {}
-        self.start_nodes(3)
-        (self.folder / "texts").mkdir()
-        script = f"""
-            CREATE TABLE t (k INT, text STRING)
-            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/texts', 'format' = 'csv', 'source.monitor-interval' = '50 ms');
-            CREATE TABLE firsts (`first` STRING, n BIGINT)
-            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/firsts', 'format' = 'debezium-json',
-              'sink.rolling-policy.rollover-interval' = '50 ms');
-            INSERT INTO firsts SELECT LEFT(text, 1), COUNT(*) FROM (SELECT MAX(text) AS text FROM t GROUP BY k) GROUP BY LEFT(text, 1)"""
-        self.weir("submit", self.script("texts.sql", script), "--parallelism", "3", "--state", "disk", "--state-memory", "256KiB")
-        for name in "ab":
-            add_rows(name, [(k, self.chance.randbytes(250).hex()) for k in range(8000)])
+        self.submit_texts()
         for name, trouble in {
             "saved": lambda: self.weir("savepoint", "texts", str(self.folder / "saved"), "--keep-running", "--wait"),
             "led": lambda: self.kill(self.nodes[0]),
             "rescaled": lambda: self.weir("rescale", "texts", "2"),
         }.items():
-            before = max(new_bytes()) + 2
-            self.wait_until(lambda at=before: max(new_bytes()) >= at, "quiet checkpoints")
+            before = max(self.new_bytes()) + 2
+            self.wait_until(lambda at=before: max(self.new_bytes()) >= at, "quiet checkpoints")
             trouble()
-            add_rows(name, [(k, name) for k in self.chance.sample(range(8000), 50)])
-            self.assertLess(max(size for number, size in new_bytes().items() if number >= before), 1_000_000, name)
-        add_rows("all", [(k, "c") for k in range(8000)])
+            self.add_rows(name, [(k, name) for k in self.chance.sample(range(8000), 50)])
+            self.assertLess(max(size for number, size in self.new_bytes().items() if number >= before), 1_000_000, name)
+        self.add_rows("all", [(k, "c") for k in range(8000)])
 
     @long_only
     def test_upserts_that_expire_on_disk_leave_the_checkpoints(self):
