@@ -141,6 +141,7 @@ class Iceberg(Differential, LakeReadingTest):
 
         def vectorized(transform, source):
             apply, result = transform.transform(source), arrow.schema_to_pyarrow(transform.result_type(source))
+            result = pa.int32() if result == pa.date32() else result  # PyIceberg expects the number of a day
             return lambda values: pa.array([apply(stored(source, value)) for value in values.to_pylist()], result)
 
         for name in ("Bucket", "Truncate", "Year", "Month", "Day", "Hour"):
