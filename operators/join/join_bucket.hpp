@@ -65,16 +65,19 @@ class JoinBucket {
   /// Adds a record of a checkpoint, which has `number` there; if an earlier checkpoint has brought it, takes what has changed since.
   /// All of these come before the first add().
   void restore(std::uint64_t hash, std::uint64_t number, Row&& row) {
-    const auto same = [&](std::uint32_t at) {
-      return numbers_[at] == number && rows_[at].time == row.time && keys_equal(rows_[at].key, row.key);
-    };
-    const auto [at, is_new] = restored_.find_or_add(hash + hash_of(row.time.ms + hash_of(number)), same, [&] { return size(); });
+    const auto same = [&](std::uint32_t at) { return is_at(at, row.key, row.time, number); };
+    const auto [at, is_new] = restored_.find_or_add(place_hash(hash, row.time, number), same, [&] { return size(); });
     if (is_new) {
       numbers_.push_back(number);
       add(hash, std::move(row));
     } else {
       rows_[at].value.matched = row.value.matched;
     }
+  }
+  /// Marks a restored record as matched, if it is here.
+  void match_restored(const K& key, EventTime time, std::uint64_t number) {
+    const auto same = [&](std::uint32_t at) { return is_at(at, key, time, number); };
+    if (const auto at = restored_.find(place_hash(hash_of(key), time, number), same); at != kNone) rows_[at].value.matched = true;
   }
   bool is_restored(std::uint32_t row) const { return row < numbers_.size(); }
 
@@ -136,6 +139,13 @@ class JoinBucket {
   static constexpr std::uint32_t kNone = SlotIndex::kNone;
   static constexpr std::uint32_t kOrdered = 1U << 31;  // from here on numbers in the index are places in ordered_, not rows
   static constexpr std::size_t kLongest = 32;          // records: a longer search costs more than it does to have them in order
+
+  static std::uint64_t place_hash(std::uint64_t key_hash, EventTime time, std::uint64_t number) {
+    return key_hash + hash_of(time.ms + hash_of(number));
+  }
+  bool is_at(std::uint32_t row, const K& key, EventTime time, std::uint64_t number) const {
+    return numbers_[row] == number && rows_[row].time == time && keys_equal(rows_[row].key, key);
+  }
 
   /// Returns what the index has from now on.
   std::uint32_t put_in_order(std::uint64_t hash, std::uint32_t newest) {

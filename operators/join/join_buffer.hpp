@@ -40,12 +40,13 @@ class JoinBuffer {
   }
   /// Its state is now that of a later checkpoint.
   void catch_up() {
-    if (!paged_) restore_overflow();
+    is_restoring_ = !paged_;
     paged_ ? paged_->settle() : table_->settle();
     progress() = resume_join_side(join_, paged_ ? paged_->restored_progress() : table_->restored_progress(), unmatched_);
   }
 
   void before_snapshot() {
+    finish_restore();
     if (paged_) paged_->before_snapshot();
   }
 
@@ -54,13 +55,17 @@ class JoinBuffer {
   void fetch(const std::vector<Lookup>& keys) const { paged_->table().fetch_all(keys); }
 
   /// `hash` is that of the record's key.
-  void add(std::uint64_t hash, Row&& row) { paged_ ? paged_->add(std::move(row)) : table_->add(hash, std::move(row)); }
+  void add(std::uint64_t hash, Row&& row) {
+    finish_restore();
+    paged_ ? paged_->add(std::move(row)) : table_->add(hash, std::move(row));
+  }
 
   /// Calls match(record, time) for all of the key within [from, to], in order of time.
   template <class Match>
   void for_range(std::uint64_t hash, const K& key, EventTime from, EventTime to, Match&& match) {
     if (paged_) [[unlikely]]
       return paged_->for_range(hash, key, {from, to}, match);
+    finish_restore();
     table_->for_range(hash, key, from, to, [&](Bucket& bucket, std::uint32_t row) {
       if (table_->is_gone(bucket, row)) return;
       if (unmatched_ == Unmatched::Kept) table_->set_matched(bucket, row);
@@ -72,6 +77,7 @@ class JoinBuffer {
   void reach(EventTime watermark) {
     const EventTime last = last_done(watermark);
     if (paged_) return paged_->reach(last);
+    finish_restore();
     if (last <= reached_) return;
     reached_ = last;
     if (unmatched_ == Unmatched::Dropped) return;
@@ -134,6 +140,12 @@ class JoinBuffer {
 
   DoneWith& progress() const { return paged_ ? paged_->progress() : table_->progress(); }
 
+  /// A later checkpoint can erase records of the overflow, so they stay there until the buffer is first used.
+  void finish_restore() {
+    if (is_restoring_) [[unlikely]]
+      restore_overflow();
+  }
+
   /// Passes the records of large keys in a checkpoint of the disk backend to the table.
   void restore_overflow() {
     ChunkWriter<Scoped<K, BufferPlace>, Buffered<T>> rows;
@@ -145,6 +157,8 @@ class JoinBuffer {
     });
     if (rows.rows() > 0) rows.close();
     rows.send(name_, ChunkKind::Entries, restore);
+    table_->settle();
+    is_restoring_ = false;
   }
 
   static bool later(const Alone& a, const Alone& b) { return std::tie(a.time, a.hash, a.row) > std::tie(b.time, b.hash, b.row); }
@@ -168,6 +182,7 @@ class JoinBuffer {
   std::unique_ptr<PagedJoinBuffer<K, T>> paged_;  // that
   std::vector<Alone> alone_;  // a heap: of the buckets that the watermark has reached
   EventTime reached_ = EventTime::min();
+  bool is_restoring_ = false;
 };
 
 }  // namespace weir

@@ -152,6 +152,8 @@ class JoinTable final : public Table {
     if (chunk.kind == ChunkKind::Union) return done_with_.restore(chunk);
     if (!restored_) restored_.emplace(rows_.table(), ownership_, SlotMarks::Tracking::Off);
     restored_->restore(chunk);
+    if (chunk.kind == ChunkKind::Tombstones)
+      rows_.read(chunk, [](const Place&, const Buffered<T>&) {}, [this](const Place& at) { retire(at); });
   }
 
   void forget_items() override { done_with_.forget_items(); }
@@ -176,6 +178,12 @@ class JoinTable final : public Table {
       const KeyGroup group = key_group_of(hash_of(key), ownership_.groups);
       return done.first_group <= group && group < done.end_group;
     });
+  }
+
+  /// The disk backend erases a record when it expires. If an earlier checkpoint has put it into a bucket, it must not be emitted again.
+  void retire(const Place& at) {
+    const auto next = buckets_.upper_bound(at.scope.time);
+    if (next != buckets_.begin()) std::prev(next)->second->match_restored(at.key, at.scope.time, at.scope.number);
   }
 
   Bucket& bucket_of(EventTime time) {

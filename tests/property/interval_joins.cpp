@@ -249,7 +249,7 @@ void check_case(JoinKind kind, std::uint64_t seed) {
 }
 
 void check(JoinKind kind) {
-  for (std::uint64_t seed = 1; seed <= effort(40, 200); ++seed) check_case(kind, seed);
+  for (std::uint64_t seed = 1; seed <= effort(70, 200); ++seed) check_case(kind, seed);
 }
 
 }  // namespace
