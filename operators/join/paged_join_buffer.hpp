@@ -213,7 +213,9 @@ class PagedJoinBuffer {
   /// Timers with the same key and time fire in arrival order.
   void enqueue(const RecordKey& at) {
     constexpr std::uint64_t kLowerHalf = 0xffffffff;
-    timers_.push({at.scope.time.ms, (hash_of(at.key) & ~kLowerHalf) | (at.scope.number & kLowerHalf), at});
+    constexpr std::uint64_t kAddedHere = 0x80000000;  // above the numbers of a JoinTable, whose records arrived earlier
+    const std::uint64_t order = (at.scope.number & kLowerHalf) | (at.scope.number >= kFirstNumber ? kAddedHere : 0);
+    timers_.push({at.scope.time.ms, (hash_of(at.key) & ~kLowerHalf) | order, at});
   }
 
   void drop_stale_timers() {
