@@ -190,6 +190,13 @@ Leadership ReplicatedLog::leadership() const {
   return leadership_;
 }
 
+LogStatus ReplicatedLog::status() const {
+  const std::lock_guard lock(mutex_);
+  if (state_ != State::Running) return {};
+  const auto state = leadership_.standing == Standing::Follower ? LogStatus::State::Follower : LogStatus::State::Leader;
+  return {.state = state, .term = leadership_.term, .leader = leadership_.leader};
+}
+
 void ReplicatedLog::stop() {
   WEIR_CHECK(std::this_thread::get_id() != thread_.get_id(), "a log is not stopped from its own thread");
   {

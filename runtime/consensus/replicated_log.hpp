@@ -37,6 +37,7 @@
 #include <weir/base/result.hpp>
 #include <weir/consensus/log_observer.hpp>
 #include <weir/consensus/log_options.hpp>
+#include <weir/consensus/log_status.hpp>
 #include <weir/consensus/log_transport.hpp>
 #include <weir/consensus/outcome.hpp>
 #include <weir/consensus/raft_server.hpp>
@@ -93,6 +94,7 @@ class ReplicatedLog {
   /// As of the last change this member knows of, committed or about to be.
   std::vector<Voter> voters() const;
   Leadership leadership() const;
+  LogStatus status() const;
 
   /// Stops the thread. What is open is answered: Unknown, or Refused when it was not begun.
   void stop();

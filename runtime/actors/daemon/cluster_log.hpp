@@ -62,6 +62,8 @@ class ClusterLog final : public LogTransport, public LogObserver {
   bool leads() const { return log_->leadership().standing != Standing::Follower; }
   /// Their addresses are those that they had when they got their votes.
   std::map<std::uint64_t, std::string> voters() const;
+  /// Never waits for the disk.
+  LogStatus status() const { return log_->status(); }
   void stop();
 
   // From the log.
