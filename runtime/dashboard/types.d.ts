@@ -86,6 +86,7 @@ declare namespace Api {
   }
   interface Node {
     id: string; name: string; address: string; http: string; status: string; leader: boolean; slots: number; slots_used: number;
+    zone?: string;
     version: string; machine?: Machine; problem?: Health;
   }
   interface NodeList { nodes: Node[]; now_ms?: number }

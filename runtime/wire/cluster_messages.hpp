@@ -101,8 +101,9 @@ struct NodeHello {
   std::uint64_t voter = 0;   // its id in the replicated log; 0: it has none
   std::string version;
   bool answer = false;       // the sender wants the receiver's hello, whatever that knows of it already
+  std::string zone = {};
 };
-WEIR_LAZY_RECORD(NodeHello, cluster, node, incarnation, name, address, http, slots, eligible, voter, version, answer);
+WEIR_LAZY_RECORD(NodeHello, cluster, node, incarnation, name, address, http, slots, eligible, voter, version, answer, zone);
 
 struct Refused {
   std::string why;

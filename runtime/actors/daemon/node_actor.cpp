@@ -59,13 +59,15 @@ wire::NodeHello to_hello(const NodeAnnouncement& node, const std::string& cluste
           node.node.role == ClusterNode::Role::Eligible,
           node.voter,
           announced_version(node),
-          false};
+          false,
+          node.zone};
 }
 
 NodeAnnouncement from_hello(const wire::NodeHello& hello) {
   const auto role = hello.eligible ? ClusterNode::Role::Eligible : ClusterNode::Role::WorkerOnly;
   return with_announced_version(
-      {{hello.node, hello.name, hello.address, hello.http, role}, hello.incarnation, hello.slots, "", hello.voter}, hello.version);
+      {{hello.node, hello.name, hello.address, hello.http, role}, hello.incarnation, hello.slots, "", hello.voter, {}, hello.zone},
+      hello.version);
 }
 
 class Node {

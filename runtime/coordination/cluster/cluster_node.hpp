@@ -38,6 +38,7 @@ struct NodeAnnouncement {
   std::string version;            // of Weir
   std::uint64_t voter = 0;        // its id in the replicated log; 0: it takes no part in it
   Protocols protocols = {};
+  std::string zone = {};  // its failure domain; empty if it has no label
 
   friend bool operator==(const NodeAnnouncement&, const NodeAnnouncement&) = default;
 };

@@ -25,7 +25,7 @@ export function nodes_page() {
       h('span.who', null, h('b', null, name), badge(problem, status === 'up' ? 'problem' : status, now)),
       h('p.why', null, diagnosis(problem.sentence), problem.advice && h('small', null, problem.advice)))))),
     table({ name: 'nodes', rows: nodes, key: ({ id }) => id, columns: [
-      { title: 'Node', class: 'wrap', cell: ({ name, http }) => [name, h('small', null, http)] },
+      { title: 'Node', class: 'wrap', cell: ({ name, http, zone }) => [name, h('small', null, zone ? `${http}, zone ${zone}` : http)] },
       { title: 'Status', cell: ({ status, leader, machine }) =>
         [status, cluster && leader && ', leader', machine && h('small', null, `for ${age(machine.up_since_ms, now)}`)] },
       { title: 'Slots', cell: ({ slots, slots_used }) =>

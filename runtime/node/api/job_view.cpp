@@ -67,6 +67,7 @@ api::NodeInfo present(const NodeAnnouncement& node, std::string status) {
   info.status = std::move(status);
   info.slots = node.slots;
   info.version = node.version;
+  if (!node.zone.empty()) info.zone = node.zone;
   return info;
 }
 

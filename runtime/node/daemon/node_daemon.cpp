@@ -128,7 +128,8 @@ NodeAnnouncement announcement(const NodeOptions& options, const NodeIdentity& id
           slots,
           kVersion,
           0,
-          kProtocols};
+          kProtocols,
+          options.zone};
 }
 
 /// Has jobs, the lead and the vote move to other nodes, for as long as `limit`, or until a second signal.

@@ -74,6 +74,7 @@ struct NodeOptions {
   std::filesystem::path data = "weir-data";
   std::vector<std::string> join;      // HOST:PORT of nodes of the cluster
   std::string name;                   // empty: the listening address
+  std::string zone;                   // empty: no label
   std::uint32_t slots = 0;            // 0: one per core
   bool eligible = true;               // may lead
   std::uint32_t replication = 2;

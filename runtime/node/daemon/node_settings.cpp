@@ -193,6 +193,9 @@ std::vector<NodeSetting> make_settings() {
           "seed nodes, of which one is enough; empty: start a new cluster; with this node first: start one if the others have none",
           &O::join, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); }, SettingKind::List),
       setting<std::string>("name", "NAME", "node name; empty: its cluster address", &O::name, parse_name, text),
+      setting<std::string>("zone", "NAME",
+                           "failure domain, such as an availability zone or a rack; replicas and voters are spread over zones", &O::zone,
+                           parse_name, text),
       number("slots", "task slots; each holds one task of every operator of a job; 0: one per core", &O::slots, 0),
       setting<bool>(
           "coordinator", "true|false", "whether the node may lead the cluster", &O::eligible, parse_flag,

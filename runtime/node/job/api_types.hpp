@@ -51,8 +51,9 @@ struct NodeInfo {
   std::optional<MachineInfo> machine = {};  // absent while it does not answer
   std::optional<HealthInfo> problem = {};   // absent: it has none
   std::optional<bool> votes = {};           // absent: the leader is of an earlier release
+  std::optional<std::string> zone = {};     // absent without a label, and while it is away
 };
-WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem, votes);
+WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem, votes, zone);
 
 struct NodeList {
   std::vector<NodeInfo> nodes;
