@@ -248,7 +248,7 @@ if(WEIR_BUILD_TESTS)
   endforeach()
   # The programs of every subject import the modules in tests/sql.
   set(sql_programs "")
-  foreach(subject IN ITEMS sql access backfill catalog checkpoints connectors/* helm models user_functions views)
+  foreach(subject IN ITEMS sql access backfill catalog checkpoints connectors/* faults helm models user_functions views)
     file(GLOB programs CONFIGURE_DEPENDS "${subject}/*_test.py" "${subject}/*_long.py")
     list(APPEND sql_programs ${programs})
   endforeach()

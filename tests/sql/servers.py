@@ -176,10 +176,10 @@ class Registry(Server):
 
 
 class Database(Server):
-    def __init__(self):
+    def __init__(self, *options):
         require("postgres", "psql")
         self.port = free_port()
-        self.start("postgres/server.sh", self.port, ends_by=signal.SIGQUIT, environment={"PGPASSWORD": PASSWORD})
+        self.start("postgres/server.sh", self.port, *options, ends_by=signal.SIGQUIT, environment={"PGPASSWORD": PASSWORD})
 
     def offer_tls(self):
         """Returns the file of the server's certificate."""
