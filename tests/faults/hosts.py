@@ -8,6 +8,7 @@ import shutil
 import signal
 import ssl
 import subprocess
+import time
 import unittest
 from pathlib import Path
 
@@ -25,6 +26,16 @@ def main():
     unittest.main()
 
 
+def with_shifted_clock(environment, **settings):
+    """Adds libfaketime, for the wall clock only."""
+    if is_sanitized():  # the sanitizers' allocators read the clock while libfaketime initializes
+        return environment
+    preload = f"{environment.get('LD_PRELOAD', '')} {next(Path('/usr/lib').glob('*/faketime/libfaketimeMT.so.1'))}"
+    settings.update(DONT_FAKE_MONOTONIC=1, FORCE_MONOTONIC_FIX=0, DISABLE_SHM=1)
+    variables = {f"FAKETIME_{name}": str(value) for name, value in settings.items()}
+    return {**environment, **variables, "NO_FAKE_STAT": "1", "LD_PRELOAD": preload}
+
+
 class Host:
     """`launcher`, `options` and `environment` may be changed before each start."""
 
@@ -40,19 +51,14 @@ class Host:
         self.environment["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
         self.process = None
         self.is_paused = False
-        if test.steps_clocks and not is_sanitized():  # the sanitizers' allocators read the clock while libfaketime initializes
-            self.use_own_clock()
-        test.weir("cert", "node", "--ca", "keys", "--name", self.name, "--host", self.address, "--out", "keys")
+        if test.steps_clocks:
+            self.set_clock(0)
+            self.environment = with_shifted_clock(self.environment, TIMESTAMP_FILE=self.clock, CACHE_DURATION=1)
+        test.make_certificate("node", "--ca", "keys", "--name", self.name, "--host", self.address)
         test.addCleanup(self.kill)
 
     def __repr__(self):
         return self.name
-
-    def use_own_clock(self):
-        self.set_clock(0)
-        self.environment["LD_PRELOAD"] += f" {next(Path('/usr/lib').glob('*/faketime/libfaketimeMT.so.1'))}"
-        settings = {"TIMESTAMP_FILE": self.clock, "CACHE_DURATION": 1, "DONT_FAKE_MONOTONIC": 1, "FORCE_MONOTONIC_FIX": 0, "DISABLE_SHM": 1}
-        self.environment.update({f"FAKETIME_{name}": str(value) for name, value in settings.items()}, NO_FAKE_STAT="1")
 
     def set_clock(self, offset_seconds):
         """Takes effect within two seconds, in a test class with `steps_clocks`."""
@@ -131,10 +137,15 @@ class HostsTest(WeirTest):
         self.shim = build_shim(Path("/run"))  # the temporary folder may be mounted with noexec
         (self.folder / "token").touch(0o600)
         (self.folder / "token").write_text(TOKEN)
-        self.weir("cert", "ca", "--out", "keys")
+        self.make_certificate("ca")
         self.tls = ssl.create_default_context(cafile=self.folder / "keys/ca.pem")
         self.environment.update(SHOP_PASSWORD=PASSWORD, WEIR_TOKEN=TOKEN, WEIR_CA=str(self.folder / "keys/ca.pem"))
         self.addCleanup(self.keep_logs)
+
+    def make_certificate(self, *words):
+        """It is dated a day back, so that hosts whose clocks are behind accept it."""
+        environment = {**with_shifted_clock(self.environment), "FAKETIME": "-1d"}
+        subprocess.run([WEIR, "cert", *words, "--out", "keys"], cwd=self.folder, env=environment, stdout=subprocess.DEVNULL, check=True)
 
     def keep_logs(self):
         for log in self.folder.glob("*.log") if "WEIR_TEST_LOGS" in os.environ else []:
@@ -205,18 +216,21 @@ class HostsTest(WeirTest):
         return max(job["id"] for job in self.answer("jobs")["jobs"] if job["name"] == name)
 
     def await_progress(self, *jobs):
-        """Waits until each job has completed a checkpoint that began after this call, which the second new one has."""
-        seen = {job: set() for job in jobs}
+        """Waits until each job has completed a checkpoint that began after this call, which the second new one has.
+
+        Returns the seconds until all had their first new checkpoint, and until all had their second."""
+        began, seen = time.monotonic(), {job: {} for job in jobs}
 
         def have_progressed():
             for job in self.answer("jobs")["jobs"]:
                 if job["id"] in seen:
-                    seen[job["id"]].add(job.get("newest_checkpoint", {}).get("id"))
+                    seen[job["id"]].setdefault(job.get("newest_checkpoint", {}).get("id"), time.monotonic() - began)
                     if job["status"] == "failed":
                         self.fail(f"job {job['name']} has failed")
             return all(len(checkpoints) > 2 for checkpoints in seen.values())
 
         self.wait_until(have_progressed, f"new checkpoints of the jobs {jobs}")
+        return [max(list(times.values())[nth] for times in seen.values()) for nth in (1, 2)]
 
     def repair_all(self):
         self.network.heal()
