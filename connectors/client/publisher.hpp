@@ -10,6 +10,7 @@
 //   Failure           waiting may help. The message has address and cause. The publisher is destroyed and a new one tries again
 //   PermanentFailure  a wrong password, a missing table. The job fails
 //   RowRefused        a row that the server will never take, unless the sink's `errors` let it be left out; see refusals.hpp
+//   Superseded        a later attempt of the job has taken over. The task fails
 #pragma once
 
 #include <cstdint>
@@ -20,6 +21,7 @@
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/tcp_socket.hpp>
+#include <weir/dataflow/job_generation.hpp>
 #include <weir/dataflow/sink_feedback.hpp>
 #include <weir/dataflow/start_check.hpp>
 
@@ -79,6 +81,11 @@ struct PublisherContext {
   std::vector<std::string> lanes;  // that this task has rows of, or will have, in the order in which it publishes them
 
   DatabaseSession* session = nullptr;  // of the first sink in the commit group, for the other sinks to join
+
+  JobGeneration generation = {};
+  std::uint32_t task = 0;
+  std::uint32_t parallelism = 1;
+  bool is_redistributed = false;  // the restored rows were staged by other tasks, so their keys may now belong to any task
 };
 
 /// Connects and checks that the table or topic exists. Should give up within eight seconds.

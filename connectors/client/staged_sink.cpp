@@ -12,6 +12,7 @@
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/operator_profile.hpp>
 #include <weir/dataflow/task_services.hpp>
@@ -52,6 +53,7 @@ class StagedTable final : public Table {
     });
     return std::exchange(restored_, {});
   }
+  bool is_redistributed() const { return is_redistributed_; }
   /// The content of the next snapshot. Its last `held` pieces wait for a later checkpoint.
   void set(std::vector<SharedRows> staged, std::size_t held) {
     first_held_ = staged.size() - held;
@@ -86,6 +88,7 @@ class StagedTable final : public Table {
   void restore(const StateChunk& chunk) override {
     ListState<StagedRows> all(kRowsTable, ChunkKind::Union, task_, parallelism_);
     all.restore(chunk);
+    is_redistributed_ = is_redistributed_ || chunk.kind != ChunkKind::Own;
     for (StagedRows& staged : all.items) {
       if (chunk.kind == ChunkKind::Own || hash_bytes(staged.place.lane) % parallelism_ == task_)
         restored_.push_back(std::make_shared<const StagedRows>(std::move(staged)));
@@ -101,6 +104,7 @@ class StagedTable final : public Table {
   std::size_t first_held_ = 0;
   std::size_t bytes_ = 0;
   bool written_ = true;
+  bool is_redistributed_ = false;
 };
 
 std::vector<LanePlace> lane_ends(const std::vector<SharedRows>& staged) {
@@ -123,6 +127,18 @@ ConnectPublisher reporting_constraints(const ConnectPublisher& connect, Operator
     std::unique_ptr<Publisher> publisher = connect(connecting);
     publisher->report_constraints(feedback);
     return publisher;
+  };
+}
+
+/// Adds what only the task's thread can find out to the publisher's context.
+ConnectPublisher describing_task(const ConnectPublisher& connect, const OperatorContext& context, const StagedTable& table) {
+  return [connect, generation = job_generation(context), task = context.task(), parallelism = context.parallelism(),
+          is_redistributed = table.is_redistributed()](PublisherContext connecting) {
+    connecting.generation = generation;
+    connecting.task = task;
+    connecting.parallelism = parallelism;
+    connecting.is_redistributed = is_redistributed;
+    return connect(connecting);
   };
 }
 
@@ -203,7 +219,8 @@ void StagedSink::open(OperatorContext& context) {
   LanePlace own{random_lane(), 0, 0};
   for (const LanePlace& end : ends) own.generation = std::max(own.generation, end.generation + 1);
 
-  OutboxOptions outbox{reporting_constraints(options_.connect, context), options_.parcel_bytes, own.lane, table.take_restored(), ends};
+  const ConnectPublisher connect = describing_task(reporting_constraints(options_.connect, context), context, table);
+  OutboxOptions outbox{connect, options_.parcel_bytes, own.lane, table.take_restored(), ends};
   for (const LanePlace& held : lane_ends(outbox.restored))
     std::erase_if(outbox.others, [&](const LanePlace& end) { return end.lane == held.lane; });
   std::vector<LanePlace>& published = context.state().list<LanePlace>("published lanes", ChunkKind::Split);

@@ -150,8 +150,9 @@ struct WorkerReport {
   std::vector<std::uint32_t> finished;   // tasks
   std::uint64_t newest_checkpoint = 0;   // that it was told to take
   std::string series = {};               // as in WorkerUp
+  std::uint64_t generation = 0;          // as in Deploy
 };
-WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint, series);
+WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint, series, generation);
 
 struct Figures {
   std::vector<TaskFigures> tasks;
@@ -178,8 +179,10 @@ struct Deploy {
   std::string savepoint;                      // to start from when there is no manifest; empty: none
   std::map<std::string, std::string> moved;   // paths in that savepoint, as MovedPaths has it
   bool upgraded = false;                      // the manifest is of other code or options
+  std::uint64_t job_hash = 0;                 // this and the next: dataflow/job_generation.hpp
+  std::uint64_t generation = 0;
 };
-WEIR_LAZY_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved, upgraded);
+WEIR_LAZY_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved, upgraded, job_hash, generation);
 
 /// Before Deploy, while the attempt before still runs: the worker's successors take in the checkpoint that this names.
 struct Follow {

@@ -272,6 +272,7 @@ void JobRun::place() {
 void JobRun::start_workers() {
   if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return end_if_gone();
   const auto prepared = change_.take_prepared();
+  if (prepared.empty()) job_.generation = job_.attempt;
   // After a switch there is nothing to rewind, and the job would wait for the disks.
   if (prepared.empty()) job_.tell_nodes(wire::RewindParts{job_.newest_manifest(), retained()});
   // A node that was away while an older attempt was given up may have a worker of it. Nodes that come later hear it, too.

@@ -1,6 +1,8 @@
 #include <weir/actors/job_run_context.hpp>
 
+#include <weir/actors/job_storage.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/base/hash.hpp>
 #include <weir/base/version.hpp>
 #include <weir/wire/legacy_state.hpp>
 
@@ -66,6 +68,11 @@ std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWo
   for (const AttemptWorker& worker : to) deploy.workers.push_back(worker.address);
   for (const ClusterNodeId node : node_of_task) deploy.worker_of_task.push_back(to.number_on(node));
   deploy.moved = record().spec.moved;
+  // A cluster that was restored from a backup numbers its attempts independently of the original, so its jobs count as other jobs.
+  deploy.job_hash =
+      hash_bytes(record().spec.name + " " + record().token + " " + std::to_string(id) + " " + std::to_string(record().submitted_ms) + " " +
+                 std::to_string(backup::restore_epoch(environment.state().entries())));
+  deploy.generation = generation;
   if (state) deploy.manifest = as_text(encode(*state));
   if (deploy.manifest.empty()) deploy.savepoint = record().spec.from_savepoint;
   std::map<ClusterNodeId, wire::Deploy> all;

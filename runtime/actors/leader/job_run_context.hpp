@@ -118,6 +118,7 @@ class JobRunContext {
   JobSupervisor supervisor;
   LiveJob live;
   std::uint64_t attempt = 0;
+  std::uint64_t generation = 0;  // see dataflow/job_generation.hpp
   AttemptWorkers workers;
   bool waits_for_slots = false;
   CheckpointId frozen_until = 0;  // see freeze_parts()

@@ -59,6 +59,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   finished_.insert(report.finished.begin(), report.finished.end());
   for (const std::uint32_t task : finished_) WEIR_CHECK(task < shape.tasks.size(), "a worker names a task that its job lacks", task);
   newest_used_ = std::max(newest_used_, report.newest_checkpoint);
+  job_.generation = std::max(job_.generation, report.generation);
   running_.insert(from);
   if (running_.size() < job_.workers.size()) return;
   job_.supervisor.take_shape(shape);

@@ -121,7 +121,7 @@ class Worker {
       if (attempt_) attempt_->tell_all(message::CutComplete{m.checkpoint});
     });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
-    message::on<wire::JobEpoch>(packet, [&](const auto& m) { attempt_->tell_all(message::Fence{{m.job, m.epoch}}); });
+    message::on<wire::JobEpoch>(packet, [&](const auto& m) { attempt_->tell_all(message::Fence{{m.job, m.epoch, generation()}}); });
     message::on<wire::Uploaded>(packet, [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
     message::on<wire::ReportWorker>(packet, [&](const auto& m) { on_report(m); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
@@ -337,6 +337,8 @@ class Worker {
     self_->delayed_send(self_, kFiguresEvery, ReportFigures{});  // also while it follows: a leader that does not need it ends it
   }
 
+  JobGeneration generation() const { return deploy_ ? JobGeneration{deploy_->job_hash, deploy_->generation} : JobGeneration(); }
+
   void spawn_tasks() {
     PartWriterOptions writer{options_.job,  options_.attempt,
                              plan_,         static_cast<std::size_t>(std::count(here_.begin(), here_.end(), true)),
@@ -345,6 +347,9 @@ class Worker {
     attempt_ = std::make_unique<Attempt>(self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_});
     settings_.isolating = deploy_->isolating;
     attempt_->spawn(here_, settings_, std::exchange(options_.predecessors, {}));
+    for (std::size_t task = 0; task < here_.size(); ++task) {
+      if (attempt_->fresh()[task]) self_->send(attempt_->tasks()[task], message::Fence{{.generation = generation()}});
+    }
     if (const caf::actor before = std::exchange(options_.spawned_by, nullptr)) self_->send(before, KeepTasks{attempt_->staying()});
   }
 
@@ -524,7 +529,8 @@ class Worker {
                                  plan_ ? wire::encode(JobShape::of(*plan_)) : "",
                                  {finished_.begin(), finished_.end()},
                                  newest_checkpoint_,
-                                 series_for(request.protocol)});
+                                 series_for(request.protocol),
+                                 generation().number});
     if (failure_) self_->send(options_.node, *failure_);
   }
 
