@@ -46,6 +46,7 @@ class TopicWriter final : public StagingWriter {
     sink.errors = errors;
     sink.topic_field = writing_.topic.empty() ? "topic" : "";
     sink.delivery = writing_.exactly_once ? KafkaDelivery::ExactlyOnce : KafkaDelivery::AtLeastOnce;
+    sink.fencing = writing_.options.enabled("sink.fencing");
     if (!writing_.exactly_once) sink.buffer_bytes = kUnsentBytes;
     // The option lists its choices in the order of the enum.
     if (const auto codec = writing_.options.choice(property("compression.type"))) sink.compression = static_cast<KafkaCompression>(*codec);

@@ -79,7 +79,9 @@ std::string describe_staged(const std::string& topic, const StagedKafkaMessage& 
 StagingOptions KafkaTopic::staging(const ValueType& record, const ValueType& value, const std::optional<ChangeSides>& sides) const {
   require_writable(*this);
   const MessageStager stager(*this, record, value, sides);
-  StagingOptions options = publishing(stager.deferred());
+  KafkaTopic resolved = *this;
+  resolved.fencing = fencing.value_or(sides.has_value());
+  StagingOptions options = resolved.publishing(stager.deferred());
   stager.await_encoders(options);
   options.record = &record;
   options.encode_timed = stager;
@@ -98,18 +100,20 @@ RecordTarget KafkaTopic::keyed_target() const {
 StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
   require_writable(*this);
   const bool once = delivery == KafkaDelivery::ExactlyOnce;
+  const bool is_fenced = !once && fencing.value_or(false) && !markers.empty();
   const bool by_record = !topic_field.empty();
   // A job that would fail does so before a checkpoint has the message. Otherwise the publisher decides, which reads the rules again.
   const auto known = errors.rows == BadRows::Fail ? std::make_shared<KnownRules>() : nullptr;
   const KafkaWriting writing{{brokers, security, settings},
                              topic,
-                             once ? markers : "",
+                             once || is_fenced ? markers : "",
                              codec_of(compression),
                              transactional_prefix,
                              by_record,
                              known,
                              codec,
-                             key_codec};
+                             key_codec,
+                             is_fenced ? std::make_shared<KafkaFencing>() : nullptr};
   const auto connect = [writing](const PublisherContext& context) { return connect_to_topic(writing, context); };
   // A missing topic is no error yet, because the cluster may create it.
   const auto check_start = [cluster = writing.cluster](const StartCheck&, const StopSignal&) {

@@ -6,7 +6,7 @@
 // complete, and then go in by a short transaction, together with a marker in a compacted topic (connectors/publisher.hpp). No transaction
 // stays open between checkpoints, so a job may stand still for longer than any timeout of the broker.
 //
-// With KafkaDelivery::AtLeastOnce messages go as they come, without transactions or markers, and again after a restart.
+// With KafkaDelivery::AtLeastOnce messages go as they come, and again after a restart. They need no transactions, except for `fencing`.
 //
 // Records are values, or KafkaMessage<T> with key, headers and time (message.hpp). With a `key`, a Change<Row> is written as its new row,
 // and as a tombstone for a key that is gone.
@@ -62,6 +62,8 @@ struct KafkaTopic {
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
   SharedCodec key_codec = {};              // without one, keys are text or JSON
   SinkChanges changes = SinkChanges::Net;  // of a stream of Change<T>
+  /// Whether an at-least-once sink in a cluster uses transactions to fence older attempts. Empty: if it has a `key` and writes changes.
+  std::optional<bool> fencing = {};
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::optional<std::string> commit_group() const {

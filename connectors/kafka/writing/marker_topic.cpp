@@ -154,4 +154,13 @@ Markers read_markers(const KafkaWriting& writing, const std::vector<std::string>
   return markers;
 }
 
+std::set<std::string> read_marker_keys(const KafkaWriting& writing, const std::string& scope, const StopSignal& stop) {
+  std::set<std::string> keys;
+  MarkerReader(writing, "read_uncommitted", 0).read_on({scope}, stop, [&](const std::string& key, const rd_kafka_message_t& message) {
+    if (message.payload == nullptr) keys.erase(key);
+    else keys.insert(key);
+  });
+  return keys;
+}
+
 }  // namespace weir

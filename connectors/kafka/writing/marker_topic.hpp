@@ -3,11 +3,13 @@
 //
 //   marker := key: the lane, value: its number in decimal digits
 //   note   := key: its name "/" part, value: some of its lines      see connectors/refusals.hpp
+//   claim                                                           see producer_fence.hpp
 //
 // The functions block, and throw as a Publisher does.
 #pragma once
 
 #include <map>
+#include <set>
 
 #include <weir/kafka/client.hpp>
 #include <weir/kafka/topic_publisher.hpp>
@@ -35,5 +37,8 @@ void require_marker_topic(KafkaClient& client, const KafkaWriting& writing, cons
 
 /// Has all that was committed for these lanes before the call.
 Markers read_markers(const KafkaWriting& writing, const std::vector<std::string>& lanes, const StopSignal& stop);
+
+/// The keys "scope/..." that were written outside of transactions and have not been deleted. Open transactions do not delay it.
+std::set<std::string> read_marker_keys(const KafkaWriting& writing, const std::string& scope, const StopSignal& stop);
 
 }  // namespace weir

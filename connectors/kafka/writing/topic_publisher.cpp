@@ -4,12 +4,14 @@
 #include <charconv>
 #include <set>
 
+#include <weir/connectors/warning.hpp>
 #include <weir/kafka/deferred_heads.hpp>
 #include <weir/kafka/direct_choice.hpp>
 #include <weir/kafka/direct_producer.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
 #include <weir/kafka/prefetch_ahead.hpp>
+#include <weir/kafka/producer_fence.hpp>
 #include <weir/kafka/topic_rules.hpp>
 
 namespace weir {
@@ -21,6 +23,11 @@ constexpr std::size_t kDefaultBatchBytes = 1'000'000;  // librdkafka's default
 constexpr std::size_t kLeastBatchBytes = 64;           // less than a batch of one empty message
 constexpr std::size_t kBatchOverhead = 128;            // bytes that a batch of one message has beside the staged ones, at the most
 
+// For fenced sinks.
+constexpr Duration kTransactionPace{20};              // between small transactions, each of which costs the brokers several writes
+constexpr std::size_t kSmallParcelBytes = 256 << 10;  // larger ones are not paced
+constexpr Duration kRestoredLaneTimeout{60'000};      // a task that had to do without transactions never writes the lane's marker
+
 class TopicPublisher final : public Publisher {
  public:
   TopicPublisher(KafkaWriting writing, PublisherContext context)
@@ -28,6 +35,7 @@ class TopicPublisher final : public Publisher {
         context_(std::move(context)),
         client_(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}}),
         heads_(writing_.topic, writing_.value_codec, writing_.key_codec, context_.stop) {
+    if (writing_.fencing) fence_.emplace(writing_, context_);
     if (const auto size = writing_.cluster.settings.find("batch.size"); size != writing_.cluster.settings.end())
       std::from_chars(size->second.data(), size->second.data() + size->second.size(), batch_bytes_);
     if (!writing_.by_record) look_at("");
@@ -55,8 +63,11 @@ class TopicPublisher final : public Publisher {
       send_unmarked(parcel, messages_);
       return parcel.number;
     }
+    const Clock::time_point began = Clock::now();
     while (!is_published(parcel)) {
-      if (transact(parcel, messages_)) return markers_.numbers[parcel.lane] = parcel.number;
+      if (!transact(parcel, messages_)) continue;
+      if (fence_ && rows.size() < kSmallParcelBytes) pause_until(began + kTransactionPace);
+      return markers_.numbers[parcel.lane] = parcel.number;
     }
     refusals_ = markers_.refusals_of(parcel.lane);
     return markers_.numbers[parcel.lane];
@@ -67,13 +78,25 @@ class TopicPublisher final : public Publisher {
 
   bool has_reached(const std::string& lane, std::uint64_t number) override {
     if (!has_markers()) return true;
+    // Without redistribution, the lane has none of this task's keys, and may belong to a task that still runs and writes no markers.
+    if (fence_ && (!context_.is_redistributed || Clock::now() > connected_ + kRestoredLaneTimeout)) return true;
     std::uint64_t& known = markers_.numbers[lane];
     if (known < number) known = std::max(known, read_markers(writing_, {lane}, context_.stop).numbers[lane]);
     return known >= number;
   }
 
  private:
+  using Clock = std::chrono::steady_clock;
+
   bool has_markers() const { return !writing_.markers.empty(); }
+  bool is_marked(const std::string& lane) const { return !fence_ || lane != context_.lanes.back(); }
+  /// The transactional id of a lane, without the prefix.
+  std::string producer_name(const std::string& lane) const { return fence_ ? fence_->name() : lane; }
+  ProducerOptions options_of(const std::string& name) const { return {writing_.transactional_prefix + name, batch_bytes_}; }
+
+  void pause_until(Clock::time_point time) const {
+    context_.stop.sleep(std::max(Duration(0), std::chrono::duration_cast<Duration>(time - Clock::now())));
+  }
 
   std::vector<std::string> fixed_topics() const {
     std::vector<std::string> topics;
@@ -87,10 +110,27 @@ class TopicPublisher final : public Publisher {
     if (has_producers() || !has_markers()) return;
     const auto take_all = [&](auto& producers, auto&... more) {
       for (const std::string& lane : context_.lanes)
-        producers.try_emplace(lane, writing_, ProducerOptions{writing_.transactional_prefix + lane, batch_bytes_}, context_, more...);
+        producers.try_emplace(producer_name(lane), writing_, options_of(producer_name(lane)), context_, more...);
     };
     if (!may_go_direct() || !try_direct([&] { take_all(direct_, client_); })) take_all(producers_);
-    markers_ = read_markers(writing_, context_.lanes, context_.stop);
+    enter_fence();
+    if (is_marked(context_.lanes.front())) markers_ = read_markers(writing_, context_.lanes, context_.stop);
+  }
+
+  void enter_fence() {
+    if (fence_) fence_->enter([this](const std::string& name) { fence_producer(name); });
+  }
+
+  void fence_producer(const std::string& name) {
+    try {
+      if (may_go_direct()) {
+        const kafka::DirectProducer successor(writing_, options_of(name), context_, client_);
+        return;
+      }
+    } catch (const Failure&) {
+      if (!context_.stop.sleep(Duration(0))) throw;
+    }
+    const MessageProducer successor(writing_, options_of(name), context_);
   }
 
   bool has_producers() const { return !producers_.empty() || !direct_.empty(); }
@@ -171,12 +211,13 @@ class TopicPublisher final : public Publisher {
     if (!has_producers()) return false;
     const bool went_back = markers_.numbers[parcel.lane] < parcel.after && !parcel.layout.ends_with(kLayoutUnmarked);
     // The marker comes last, since other sinks cannot read theirs while it is undecided. Without a commit the markers are read again.
-    const std::vector<MarkerEntry> entries = markers_.advance(parcel, refusals_);
+    const std::vector<MarkerEntry> entries = is_marked(parcel.lane) ? markers_.advance(parcel, refusals_) : std::vector<MarkerEntry>();
+    if (messages.empty() && entries.empty()) return true;
     StagedMessages marks;
     marks.reserve(entries.size());
     for (const MarkerEntry& entry : entries) marks.push_back({.key = entry.key, .value = entry.value, .partition = 0});
     const bool committed = direct_.empty() ? transact_by_library(parcel, messages, marks)
-                                           : try_direct([&] { direct_.at(parcel.lane).transact(messages, marks); });
+                                           : try_direct([&] { direct_.at(producer_name(parcel.lane)).transact(messages, marks); });
     if (!committed) return false;
     direct_retry_.count(messages.size());
     if (went_back) warn_of_lost_rows(context_.sink, "Kafka at " + writing_.cluster.brokers);
@@ -184,7 +225,7 @@ class TopicPublisher final : public Publisher {
   }
 
   bool transact_by_library(const Parcel& parcel, StagedMessages& messages, const StagedMessages& marks) {
-    MessageProducer& producer = producers_.at(parcel.lane);
+    MessageProducer& producer = producers_.at(producer_name(parcel.lane));
     producer.begin();
     if (const auto refusal = producer.send(messages)) {
       drop_producers();  // aborts the transaction
@@ -218,7 +259,10 @@ class TopicPublisher final : public Publisher {
   void remove_refused(const Parcel& parcel, std::span<const StagedKafkaMessage> suspects, StagedMessages& messages) {
     std::optional<MessageProducer> producer;
     const auto try_messages = [&](std::size_t first, std::size_t end) {
-      if (!producer) producer.emplace(writing_, ProducerOptions{writing_.transactional_prefix + parcel.lane, batch_bytes_}, context_);
+      if (!producer) {
+        producer.emplace(writing_, options_of(producer_name(parcel.lane)), context_);
+        enter_fence();
+      }
       producer->begin();
       const auto refusal = producer->send(suspects.subspan(first, end - first));
       if (refusal) producer.reset();
@@ -266,9 +310,11 @@ class TopicPublisher final : public Publisher {
   PublisherContext context_;  // without the lanes that are done
   KafkaClient client_;        // for questions about topics
   DeferredHeads heads_;
+  std::optional<kafka::ProducerFence> fence_;
+  const Clock::time_point connected_ = Clock::now();
   std::map<std::string, TopicRules, std::less<>> rules_;
   std::size_t batch_bytes_ = kDefaultBatchBytes;
-  std::map<std::string, MessageProducer> producers_;     // by lane
+  std::map<std::string, MessageProducer> producers_;     // by producer_name()
   std::map<std::string, kafka::DirectProducer> direct_;  // in their place
   kafka::DirectRetry direct_retry_;
   StagedMessages messages_;  // of the parcel; kept for its capacity
@@ -279,7 +325,23 @@ class TopicPublisher final : public Publisher {
 }  // namespace
 
 std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const PublisherContext& context) {
-  return std::make_unique<TopicPublisher>(writing, context);
+  if (!writing.fencing) return std::make_unique<TopicPublisher>(writing, context);
+  KafkaWriting plain = writing;
+  plain.markers.clear();
+  plain.fencing = nullptr;
+  // This one comes first, so that an outage or a missing topic is not mistaken for a cluster without transactions.
+  auto unfenced = std::make_unique<TopicPublisher>(std::move(plain), context);
+  if (!context.generation.is_known()) return unfenced;
+  try {
+    return std::make_unique<TopicPublisher>(writing, context);
+  } catch (const Failure& failure) {
+    const bool may_pass = dynamic_cast<const PermanentFailure*>(&failure) == nullptr;
+    if (!context.stop.sleep(Duration(0)) || (may_pass && kafka::ProducerFence(writing, context).has_worked())) throw;
+    warn(context.sink,
+         std::string("the sink writes without fencing, so a node that was frozen or cut off could overwrite newer messages: ") +
+             failure.what());
+    return unfenced;
+  }
 }
 
 }  // namespace weir
