@@ -25,7 +25,7 @@ class TablePublisher final : public Publisher {
   TablePublisher(const MySqlServer& server, TableWriting writing, const TablePath& markers, const PublisherContext& context)
       : writing_(std::move(writing)),
         sink_(context.sink),
-        own_session_(context.session != nullptr ? nullptr : std::make_unique<SinkSession>(server, markers.database, context.stop)),
+        own_session_(context.session != nullptr ? nullptr : std::make_unique<SinkSession>(server, markers.database, context)),
         session_(own_session_ ? *own_session_ : static_cast<SinkSession&>(*context.session)),
         markers_(session_.connection(), markers, sink_),
         refers_to_itself_(refers_to_itself(session_.connection(), writing_.table)) {

@@ -36,7 +36,8 @@ class TablePublisher final : public postgres::SessionTable {
       : options_(std::move(options)),
         layout_(std::move(layout)),
         session_(context.session != nullptr ? dynamic_cast<postgres::TableSession&>(*context.session)
-                                            : own_session_.emplace(address(), options_.markers, context.stop)),
+                                            : own_session_.emplace(address(), options_.markers, context.stop,
+                                                                   postgres::SessionOwner{context.generation, context.sink})),
         server_(session_.connection()),
         markers_(quote_table(options_.markers)),
         sink_(context.sink) {

@@ -23,16 +23,17 @@ std::string begin_writing() {
          "THEN set_config('synchronous_commit', 'on', true) IS NULL END; ";
 }
 
-TableSession::TableSession(Server address, const std::string& markers, const StopSignal& stop)
+TableSession::TableSession(Server address, const std::string& markers, const StopSignal& stop, const SessionOwner& owner)
     : address_(std::move(address)), stop_(stop), server_(address_, stop_, Connection::Mode::Transactions), spilled_(server_, markers) {
   server_.expect_answers_within(kParcelSilence, [this] { return is_at_work(); });
+  label_ = fence_sessions(server_, owner, LabelScope::Transaction);
 }
 
 void TableSession::transact(const std::function<void(Publisher&)>& write) {
   constexpr std::string_view kImmediate = "SET CONSTRAINTS ALL IMMEDIATE; ";
   std::string_view constraints = tables_.size() > 1 ? "SET CONSTRAINTS ALL DEFERRED; " : "";
   for (std::vector<Step> steps = plan_steps();; server_.run("ROLLBACK")) {
-    transaction_ = server_.value(begin_writing().append(constraints).append("SELECT txid_current() % 4294967296"));
+    transaction_ = server_.value(begin().append(constraints).append("SELECT txid_current() % 4294967296"));
     temporary_tables_ = 0;
     if (!write_tables(steps, write)) continue;
     try {

@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include <weir/postgres/session_fence.hpp>
 #include <weir/postgres/spill_table.hpp>
 
 namespace weir::postgres {
@@ -29,9 +30,11 @@ class SessionTable : public Publisher {
 class TableSession final : public DatabaseSession {
  public:
   /// `markers` determines the schema of the spill table. The signal must outlive this.
-  TableSession(Server address, const std::string& markers, const StopSignal& stop);
+  TableSession(Server address, const std::string& markers, const StopSignal& stop, const SessionOwner& owner = {});
 
   Connection& connection() { return server_; }
+  /// begin_writing(), for a transaction that a later attempt of the job may terminate.
+  std::string begin() const { return begin_writing() + label_; }
   /// Borrows the table.
   void add(SessionTable& table) { tables_.push_back(&table); }
   /// Returns a name for a temporary table that this transaction has not used.
@@ -57,6 +60,7 @@ class TableSession final : public DatabaseSession {
   const StopSignal& stop_;
   Connection server_;
   SpillTable spilled_;
+  std::string label_;  // see session_fence.hpp
   std::vector<SessionTable*> tables_;
   std::size_t temporary_tables_ = 0;
   std::optional<std::string> transaction_;  // the latest one: the 32 bits of its id that pg_stat_activity has

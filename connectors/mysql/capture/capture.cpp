@@ -127,6 +127,7 @@ void Capture::run(Feed<CapturedBatch>& feed) {
   lag_bytes = -1;
   const std::unique_ptr<SourceServer> server = choose_server(*this, feed.stop());
   feed.show_peer(server->title());
+  fence_sessions(server->connection(), generation, name);
   try {
     CaptureSession session(*this, *server, feed);
     read_server(session);

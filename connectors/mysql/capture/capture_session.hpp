@@ -7,6 +7,7 @@
 #include <weir/connectors/feed.hpp>
 #include <weir/connectors/lost_position.hpp>
 #include <weir/mysql/captured_batch.hpp>
+#include <weir/mysql/session_fence.hpp>
 #include <weir/mysql/source_server.hpp>
 
 namespace weir::mysql::cdc {
@@ -20,6 +21,7 @@ struct Capture {
   std::set<std::string> warnings = {};
   std::atomic<std::int64_t> lag_bytes = -1;  // negative: unknown
   std::atomic<std::int64_t> lag_ms = 0;
+  JobGeneration generation = {};
 
   /// Connects and reads until the task stops. Returns only in the mode SnapshotOnly.
   void run(Feed<CapturedBatch>& feed);

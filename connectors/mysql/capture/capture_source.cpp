@@ -4,6 +4,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/mysql/capture_session.hpp>
 
 namespace weir::mysql::cdc {
@@ -19,7 +20,11 @@ class CaptureReader final : public AnySplitReader {
         context_(context),
         changes_(from.record),
         outputs_(mapped(scans_, [&](const Scan& scan) { return scan.make_output(context); })),
-        capture_{options, context.name(), context.metrics(), state},
+        capture_{.options = options,
+                 .name = context.name(),
+                 .metrics = context.metrics(),
+                 .published = state,
+                 .generation = job_generation(context)},
         feed_(context, [this](Feed<CapturedBatch>& feed) { capture_.run(feed); }) {}
 
   /// Emits one captured batch whatever the limit is, because only the end of a batch has a position.

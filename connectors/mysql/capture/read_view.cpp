@@ -15,7 +15,9 @@ constexpr std::string_view kCommittingSessions =
 
 }  // namespace
 
-ReadView::ReadView(CaptureSession& session) : session_(session), connection_(session.server.connect_again()) {}
+ReadView::ReadView(CaptureSession& session) : session_(session), connection_(session.server.connect_again()) {
+  fence_sessions(*connection_, session.capture.generation, session.capture.name);
+}
 
 void ReadView::wait_until(const std::function<bool()>& condition) {
   constexpr Duration kMaxPause{100};  // reached after five seconds

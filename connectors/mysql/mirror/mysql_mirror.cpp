@@ -23,7 +23,7 @@ Connection& with_created_database(Connection& server, const std::string& databas
 class MirrorDatabase final : public databases::TargetDatabase {
  public:
   MirrorDatabase(const MySqlServer& server, const PublisherContext& context)
-      : session_(without_database(server), server.database, context.stop),
+      : session_(without_database(server), server.database, context),
         server_(with_created_database(session_.connection(), server.database)),
         markers_(server_, {server.database, "weir_markers"}, context.sink),
         lock_(quote_text(databases::hashed_name("weir_mirror", server.database))) {

@@ -28,6 +28,11 @@ SinkSession::SinkSession(MySqlServer server, const std::string& database, const 
   if (connection_.is_mariadb()) connection_.run("SET max_statement_time = 0");
 }
 
+SinkSession::SinkSession(MySqlServer server, const std::string& database, const PublisherContext& context)
+    : SinkSession(std::move(server), database, context.stop) {
+  fence_sessions(connection_, context.generation, context.sink);
+}
+
 void SinkSession::add(Publisher& publisher, const TablePath& table) {
   Member member{&publisher, table};
   for (const Tuple& row : connection_.run("SELECT referenced_table_schema, referenced_table_name FROM information_schema.key_column_usage "

@@ -1,6 +1,7 @@
 // The connection and the transactions that all sinks of a commit group share; see connectors/database_session.hpp.
 #pragma once
 
+#include <weir/mysql/session_fence.hpp>
 #include <weir/mysql/spill_table.hpp>
 
 namespace weir::mysql {
@@ -9,6 +10,8 @@ class SinkSession final : public DatabaseSession {
  public:
   /// The spill table is in `database`. The signal must outlive this.
   SinkSession(MySqlServer server, const std::string& database, const StopSignal& stop);
+  /// Also takes the locks of older attempts; see session_fence.hpp.
+  SinkSession(MySqlServer server, const std::string& database, const PublisherContext& context);
 
   Connection& connection() { return connection_; }
   /// The session's offset from UTC in the current transaction.

@@ -4,7 +4,9 @@
 #include <set>
 
 #include <weir/base/text.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/postgres/row_source.hpp>
+#include <weir/postgres/session_fence.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -39,7 +41,11 @@ std::optional<std::size_t> declaration_of(const CaptureOptions& options, const C
 }
 
 CaptureSession::CaptureSession(CaptureOptions options, SlotProgress progress, OperatorContext& context)
-    : options_(std::move(options)), source_(context.name()), lock_wait_(options_.server, context), progress_(std::move(progress)) {
+    : options_(std::move(options)),
+      source_(context.name()),
+      generation_(job_generation(context)),
+      lock_wait_(options_.server, context),
+      progress_(std::move(progress)) {
   for (const CaptureProgress& table : progress_) add_table(table);
 }
 
@@ -72,6 +78,7 @@ std::unique_ptr<Connection> CaptureSession::connect(Connection::Mode mode) {
   feed_->show_peer(server_);
   lift_time_limits(*server);
   server->run("SET row_security = off; SET jit = off");  // compiling a query of the catalog would take far longer than running it
+  fence_sessions(*server, {generation_, source_}, LabelScope::Session);
   return server;
 }
 

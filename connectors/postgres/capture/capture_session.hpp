@@ -4,6 +4,7 @@
 
 #include <weir/connectors/feed.hpp>
 #include <weir/connectors/lost_position.hpp>
+#include <weir/dataflow/job_generation.hpp>
 #include <weir/postgres/capture_options.hpp>
 #include <weir/postgres/capture_progress.hpp>
 #include <weir/postgres/key_order.hpp>
@@ -75,6 +76,7 @@ class CaptureSession {
 
   const CaptureOptions options_;
   const std::string source_;
+  const JobGeneration generation_;
   const LockWait lock_wait_;
   std::vector<CapturedTable> tables_;
   std::vector<std::vector<std::string>> columns_;

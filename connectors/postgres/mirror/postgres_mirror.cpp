@@ -41,7 +41,9 @@ Server created_database(const PostgresMirror& options, const StopSignal& stop) {
 class MirrorDatabase final : public databases::TargetDatabase {
  public:
   MirrorDatabase(const Server& server, const PublisherContext& context)
-      : session_(server, "weir_markers", context.stop), server_(session_.connection()), sink_(context.sink) {
+      : session_(server, "weir_markers", context.stop, {context.generation, context.sink}),
+        server_(session_.connection()),
+        sink_(context.sink) {
     server_.expect_answers_within(Duration(60'000), [] { return true; });  // DDL may take hours; keepalive detects a lost machine
     properties_ = {server_.title(), server_.value(databases::server_identity_query(databases::Product::Postgres)).value_or(""),
                    server_.value("SELECT current_database()").value_or(""), "weir_mirror", true};
@@ -80,7 +82,7 @@ class MirrorDatabase final : public databases::TargetDatabase {
 
   /// Like a logical replica, the mirror bypasses triggers and foreign keys if it may.
   void begin() override {
-    role_ = server_.value(begin_writing() +
+    role_ = server_.value(session_.begin() +
                           "DO 'BEGIN PERFORM pg_advisory_xact_lock(hashtext(''weir mirror'')); BEGIN "
                           "SET LOCAL session_replication_role = replica; EXCEPTION WHEN insufficient_privilege THEN END; END'; "
                           "SET CONSTRAINTS ALL DEFERRED; SHOW session_replication_role");
