@@ -123,10 +123,11 @@ BulkWriter::BulkWriter(SearchClient& client, BulkOptions options, const Publishe
       aliases_(client, context.sink),
       actions_per_request_(options_.max_actions) {}
 
-std::vector<Refusal> BulkWriter::write(const Parcel& parcel) {
+std::vector<Refusal> BulkWriter::write(const Parcel& parcel, const std::function<void()>& before_request) {
   Queue queue(parcel, aliases_.resolve(staged_actions(parcel.rows)));
   Duration backoff = kFirstBackoff;
   while (queue.size() > 0) {
+    if (before_request) before_request();
     const std::size_t progress = queue.progress();
     const std::optional<std::string> overload = send_next(queue);
     if (queue.progress() > progress) backoff = kFirstBackoff;

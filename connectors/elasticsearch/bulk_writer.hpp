@@ -20,7 +20,8 @@ class BulkWriter {
   BulkWriter(SearchClient& client, BulkOptions options, const PublisherContext& context);
 
   /// Returns the rejected rows. Throws as a Publisher does, and may then have applied some of the actions.
-  std::vector<Refusal> write(const Parcel& parcel);
+  /// `before_request` may throw to keep a request from being sent.
+  std::vector<Refusal> write(const Parcel& parcel, const std::function<void()>& before_request = {});
 
  private:
   class Queue;

@@ -19,10 +19,15 @@ struct Marker {
 class IndexPublisher final : public Publisher {
  public:
   IndexPublisher(const IndexTarget& target, const PublisherContext& context)
-      : sink_(context.sink), markers_(target.markers), client_(target.cluster, context.stop), writer_(client_, target.bulk, context) {
+      : sink_(context.sink),
+        generation_(context.generation),
+        markers_(target.markers),
+        client_(target.cluster, context.stop),
+        writer_(client_, target.bulk, context) {
     if (markers_.empty()) return;
     // Reading a marker would fail while another task creates the index.
     if (client_.send("HEAD", markers_path()).status == http::kNotFound) create_markers_index();
+    if (generation_.is_known()) write_marker(fence_name(), {generation_.number});
   }
 
   std::uint64_t publish(const Parcel& parcel) override {
@@ -36,7 +41,7 @@ class IndexPublisher final : public Publisher {
       return marker.number;
     }
     if (marker.number < parcel.after) warn_of_lost_rows(sink_, peer());
-    refusals_ = writer_.write(parcel);
+    refusals_ = writer_.write(parcel, [this] { require_latest_generation(); });
     marker.number = parcel.number;
     std::erase_if(marker.refusals, [&](const Refusal& refusal) { return std::ranges::count(parcel.settled, refusal.after) > 0; });
     marker.refusals.insert(marker.refusals.end(), refusals_.begin(), refusals_.end());
@@ -54,6 +59,14 @@ class IndexPublisher final : public Publisher {
   std::string markers_path() const { return "/" + percent_encoded(markers_); }
   [[noreturn]] void fail(const StoreAnswer& answer) const {
     client_.fail(answer, "access to the index of commit markers, '" + markers_ + "'");
+  }
+
+  /// The marker with this name has the latest generation of the job.
+  std::string fence_name() const { return "fence-" + std::to_string(generation_.job); }
+
+  /// The server cannot make a bulk request depend on another document, so an old attempt may still complete the request that it has begun.
+  void require_latest_generation() {
+    if (generation_.is_known() && read_marker(fence_name()).number > generation_.number) throw Superseded(peer());
   }
 
   /// Servers before Elasticsearch 7.7 have no hidden indexes.
@@ -93,6 +106,7 @@ class IndexPublisher final : public Publisher {
   }
 
   const std::string sink_;
+  const JobGeneration generation_;
   const std::string markers_;
   SearchClient client_;
   BulkWriter writer_;
