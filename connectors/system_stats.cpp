@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <weir/connectors/number_text.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 
 namespace weir {
 namespace {
@@ -64,8 +65,8 @@ class StatsReader final : public SplitReader<SystemSample> {
     if (now < due_) return ReadResult::wait_for(due_ - now);
     const CpuTicks current = ticks();
     const MemoryUse memory = parse_memory(content_of(options_.proc + "/meminfo")).or_throw();
-    batch.records.push_back({options_.host, busy_share(last_, current), memory.used_bytes,
-                             memory.total_bytes, EventTime{now.ms}});
+    batch.records.push_back(
+        {options_.host, busy_share(last_, current), memory.used_bytes, memory.total_bytes, EventTime{wall_time(context_).ms}});
     last_ = current;
     ++taken_;
     while (due_ <= now) due_ = due_ + options_.every;  // what was missed is not made up for

@@ -14,6 +14,7 @@
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/fencing_token.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/operator_profile.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/dataflow/transaction_context.hpp>
@@ -213,6 +214,7 @@ void StagedSink::check_start(const StartCheck& check) const {
 }
 
 void StagedSink::open(OperatorContext& context) {
+  use_monotonic_clock(context);
   context_ = &context;
   StagedTable& table = context.state().declare(kRowsTable, std::make_unique<StagedTable>(context.state().scope()));
   std::vector<LanePlace>& ends = context.state().list<LanePlace>("staged lanes", ChunkKind::Union);

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <random>
 
+#include <weir/base/operator_warning.hpp>
+
 namespace weir {
 namespace {
 
@@ -21,7 +23,11 @@ FakerSchedule::FakerSchedule(const Options& options, const SplitPosition& from, 
       interval_ns_(interval_ns_of_rate(options.records_per_second)),
       seed_(options.seed),
       position_(from),
-      context_(context) {}
+      context_(context) {
+  const EventTime previous{(position_.offset - interval_ns_) / kScheduleNanosPerMs};
+  if (previous > EventTime{context.now().ms} + 5s)
+    warn(context.name(), "the source waits, because the wall clock is behind the time of its last record, " + to_text(previous));
+}
 
 std::int64_t FakerSchedule::records_due() const {
   const std::int64_t late_ns = (context_.now().ms + 1) * kScheduleNanosPerMs - 1 - position_.offset;

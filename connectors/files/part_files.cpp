@@ -9,6 +9,7 @@
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/partition_name.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/encoding/ascii.hpp>
 
@@ -68,6 +69,7 @@ PartFiles::PartFiles(PartOptions options, FileSystem& files)
 }
 
 void PartFiles::open(OperatorContext& context) {
+  use_monotonic_clock(context);
   context_ = &context;
   job_ = context.attempt().job;
   for (std::filesystem::path made = options_.directory;

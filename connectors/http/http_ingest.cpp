@@ -7,6 +7,7 @@
 #include <weir/base/http_status.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 
 namespace weir::http {
@@ -98,7 +99,7 @@ bool IngestTransport::take(Queued& queued, BodyDecoder& decoder, AnyBatch& batch
   }
   const std::size_t rows = decoder.emit(batch);
   position_.record += static_cast<std::int64_t>(rows);
-  receipts_->add(request, {++position_.offset, context_->now().ms, request.delivery, hash_bytes(request.body), rows});
+  receipts_->add(request, {++position_.offset, wall_time(*context_).ms, request.delivery, hash_bytes(request.body), rows});
   return acknowledge_if_taken(request, queued.respond);
 }
 

@@ -6,6 +6,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/kafka/direct_fetcher.hpp>
 #include <weir/kafka/partition_queue.hpp>
@@ -108,7 +109,7 @@ void PartitionReader::pass_on_warnings() {
 ReadResult PartitionReader::wait() {
   if (stage_ == Stage::Gone) return ReadResult::nothing_new();
   if (stage_ != Stage::Fetching || !options_.view->ends_at(next_)) return ReadResult::cannot_read();
-  if (options_.end_time && context_.now().ms - kEndTimeGrace.count() >= options_.end_time->ms) stage_ = Stage::Ended;
+  if (options_.end_time && wall_time(context_).ms - kEndTimeGrace.count() >= options_.end_time->ms) stage_ = Stage::Ended;
   return ReadResult::nothing_new();
 }
 

@@ -4,6 +4,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/objects/object_names.hpp>
 
@@ -29,6 +30,7 @@ ObjectParts::ObjectParts(ObjectWriting writing, const ValueType& record) : writi
 ObjectParts::~ObjectParts() = default;
 
 void ObjectParts::open(OperatorContext& context) {
+  use_monotonic_clock(context);
   context_ = &context;
   stored_ = &context.state().list<StoredObject>("objects", ChunkKind::Split);
   uploader_ = std::make_unique<ObjectUploader>(writing_.server, writing_.directory, std::exchange(*stored_, {}), context);

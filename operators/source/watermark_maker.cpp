@@ -1,6 +1,7 @@
 #include <weir/operators/watermark_maker.hpp>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/operator_profile.hpp>
 
 namespace weir {
@@ -24,6 +25,7 @@ WatermarkMaker::WatermarkMaker(const EventTimeOptions& options) : options_(optio
 WatermarkMaker::~WatermarkMaker() = default;
 
 void WatermarkMaker::open(OperatorContext& context) {
+  use_monotonic_clock(context);
   read_live(options_);
   ContextOperator::open(context);
   stored_ = &context.state().list<SplitProgress>("progress", ChunkKind::Union);
@@ -220,7 +222,7 @@ bool WatermarkMaker::is_late_per_split() const {
 }
 
 EventTime WatermarkMaker::latest_trusted() const {
-  return options_.max_future ? EventTime{context().now().ms} + *options_.max_future : EventTime::max();
+  return options_.max_future ? EventTime{wall_time(context()).ms} + *options_.max_future : EventTime::max();
 }
 
 bool WatermarkMaker::has_untrusted(const AnyBatch& batch) {
@@ -246,7 +248,7 @@ std::vector<EventTime> WatermarkMaker::trusted_times(const AnyBatch& batch, Even
 }
 
 void WatermarkMaker::watch_future(const AnyBatch& batch, EventTime greatest, Found found) {
-  const ProcessingTime now = context().now();
+  const ProcessingTime now = wall_time(context());
   const EventTime far = EventTime{now.ms} + kFarFuture;
   if (greatest <= far || warned_of_future_ || now < kEarliestClock) return;
   if (const std::size_t record = first_after(batch, far); future_record_.empty() && record < batch.size())

@@ -2,6 +2,7 @@
 
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/downstream.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/graph/log_retention.hpp>
@@ -142,7 +143,7 @@ SplitLag CaptureTask::split_lag() const {
   const Lsn end = places_.log_end;
   if (end == 0) return {};
   SplitLag lag{.bytes = end - std::min(end, needed_from(*progress_))};
-  if (lag.bytes > 0U && committed_) lag.overdue = Duration(context_->now().ms - committed_->ms);
+  if (lag.bytes > 0U && committed_) lag.overdue = Duration(wall_time(*context_).ms - committed_->ms);
   return lag;
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <weir/connectors/generator.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/field_generator.hpp>
 #include <weir/tables/fixed_splits.hpp>
@@ -59,7 +60,8 @@ class DatagenReader final : public AnySplitReader {
     const std::int64_t size = rows_of_split();
     const std::int64_t until = std::min(size, first_ + schedule_.due_by(now));
     const std::size_t count = std::min(max_records, static_cast<std::size_t>(std::max<std::int64_t>(until - made_, 0)));
-    const FieldGenerator::Rows wanted{count, position().record, generating_.splits, now.ms, generating_.zone.to_local(now.ms)};
+    const std::int64_t wall_ms = wall_time(context_).ms;
+    const FieldGenerator::Rows wanted{count, position().record, generating_.splits, wall_ms, generating_.zone.to_local(wall_ms)};
     std::map<std::uint32_t, VectorPtr> made;
     Vectors columns;
     for (const FieldPath& path : columns_) {

@@ -5,6 +5,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/connectors/faker.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/rows/row_keys.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/connector_advice.hpp>
@@ -98,7 +99,7 @@ class FakerLookup final : public TableLookup {
     RowNumbers found;
     for (std::uint32_t row = 0; row < size; ++row) {
       if (std::ranges::none_of(keys, [&](const VectorPtr& key) { return key->is_null(row); })) {
-        rows_.add(hash_join(seed_, hashes[row]), {context_->now().ms});
+        rows_.add(hash_join(seed_, hashes[row]), {wall_time(*context_).ms});
         found.push_back(row);
       }
       answer.ends.push_back(static_cast<std::uint32_t>(found.size()));

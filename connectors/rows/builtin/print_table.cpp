@@ -2,6 +2,7 @@
 #include <utility>
 
 #include <weir/connectors/console.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/field_writer.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -21,6 +22,7 @@ class PrintWriter final : public RowWriter {
   explicit PrintWriter(PrintOptions options) : options_(std::move(options)) {}
 
   void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
     context_ = &context;
     prefix_ = options_.identifier;
     if (context.parallelism() > 1) prefix_ += (prefix_.empty() ? "" : ":") + std::to_string(context.task() + 1);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/rows/value_text.hpp>
 
 namespace weir::rows {
@@ -42,11 +43,11 @@ void SuccessFiles::open(OperatorContext& context) {
 }
 
 void SuccessFiles::on_rows(const std::string& folder) {
-  if (!begun_.contains(folder)) begun_.emplace(folder, (goes_by_watermark_ ? time_of(folder) : context_->now().ms) + delay_.count());
+  if (!begun_.contains(folder)) begun_.emplace(folder, (goes_by_watermark_ ? time_of(folder) : wall_time(*context_).ms) + delay_.count());
 }
 
 bool SuccessFiles::before_snapshot(CheckpointId checkpoint) {
-  const std::int64_t now = goes_by_watermark_ ? context_->watermark().ms : context_->now().ms + 1;
+  const std::int64_t now = goes_by_watermark_ ? context_->watermark().ms : wall_time(*context_).ms + 1;
   std::erase_if(*stored_, [](const BegunPartition& partition) { return partition.checkpoint == 0; });
   const auto is_due = [&](const auto& partition) { return has_ended_ || now > partition.second; };
   for (const auto& partition : begun_) stored_->push_back({partition.first, partition.second, is_due(partition) ? checkpoint : 0});

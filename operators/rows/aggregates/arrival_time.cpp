@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/operators/typed_operator.hpp>
+#include <weir/state/annotations.hpp>
 
 namespace weir::rows {
 namespace {
@@ -13,8 +14,15 @@ class ArrivalTime final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
+    stored_ = &context.state().list<EventTime>(annotation_name("clock"), ChunkKind::Union);
+    catch_up();
     context.wake_at(context.now());
   }
+  /// The wall clock may be behind that of the previous attempt, whose closed windows would drop the new rows as late.
+  void catch_up() override {
+    for (const EventTime time : *stored_) now_ = std::max(now_, time.ms);
+  }
+  void before_snapshot(CheckpointId /*checkpoint*/) override { stored_->assign(1, EventTime{now_}); }
   bool opens_ahead() const override { return true; }
   bool makes_watermarks() const override { return true; }
 
@@ -45,6 +53,7 @@ class ArrivalTime final : public ContextOperator {
   std::int64_t now() { return now_ = std::max(now_, context().now().ms); }
 
   const RowTypePtr output_;
+  std::vector<EventTime>* stored_ = nullptr;
   std::int64_t now_ = 0;
   bool has_ended_ = false;
 };

@@ -6,7 +6,8 @@
 
 namespace weir::rows {
 
-/// Appends the current time to each row as a TIMESTAMP_LTZ(3), and replaces the watermark by one that follows the clock. Stateless.
+/// Appends the current time to each row as a TIMESTAMP_LTZ(3), and replaces the watermark by one that follows the clock.
+/// That time never decreases, even across a restore.
 OperatorFactory arrival_time(RowTypePtr output);
 
 }  // namespace weir::rows

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/datum.hpp>
 #include <weir/rows/shown_row.hpp>
@@ -14,6 +15,10 @@ class LabelChanges final : public ContextOperator {
  public:
   LabelChanges(RowTypePtr output, std::optional<ColumnList> key) : output_(std::move(output)), key_(std::move(key)) {}
 
+  void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
+    ContextOperator::open(context);
+  }
   bool opens_ahead() const override { return true; }
 
   void process(BatchPtr batch, std::uint32_t /*input*/) override {

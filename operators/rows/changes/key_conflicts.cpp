@@ -71,7 +71,7 @@ class KeyConflicts final : public ContextOperator {
   Progress on_processing_time(ProcessingTime now) override {
     table_->expire(now);
     if (conflicts_ == nullptr || spec_.bounded) return Progress::Done;
-    if (now >= next_tick_) {
+    if (now >= next_tick_ || now + kTick < next_tick_) {  // the wall clock, which the TTL needs, may have been set back
       next_tick_ = now + kTick;
       check_conflicts(++ticks_);
     }

@@ -3,6 +3,7 @@
 #include <string>
 
 #include <weir/dataflow/operator.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
@@ -41,7 +42,7 @@ void Operands::fail(std::size_t row, SqlState state, std::string_view message) c
 
 ProcessingTime Operands::now() const {
   WEIR_CHECK(parts_.task != nullptr, "an evaluator that was not opened has no clock:", call().name());
-  return parts_.task->now();
+  return wall_time(*parts_.task);
 }
 
 EventTime Operands::watermark() const {

@@ -11,6 +11,7 @@
 #include <deque>
 #include <utility>
 
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/python_link.hpp>
@@ -31,6 +32,7 @@ class AsyncPython final : public ContextOperator {
         added_(layout_.added_fields()) {}
 
   void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
     ContextOperator::open(context);
     waiting_.open(context.state(), layout_.partitioning.input, layout_.partitioning.key.partitioned_by);
     enqueue_restored();

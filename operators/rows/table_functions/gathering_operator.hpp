@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <weir/dataflow/call_cost.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/row_batch.hpp>
 
@@ -16,6 +17,11 @@ namespace weir::rows {
 
 class GatheringOperator : public ContextOperator {
  public:
+  void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
+    ContextOperator::open(context);
+  }
+
   void process(BatchPtr batch, std::uint32_t) final {
     const bool is_full = batch->size() >= kFullRows;
     if (held_ && held_->origin.watermark != batch->origin.watermark) release();  // it applies to the whole batch

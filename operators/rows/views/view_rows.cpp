@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/current_rows.hpp>
 #include <weir/rows/view_store.hpp>
@@ -18,6 +19,7 @@ class ViewRows final : public ContextOperator, public KeptView, public CurrentRo
   bool opens_ahead() const override { return true; }
 
   void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
     ContextOperator::open(context);
     store_.emplace(context.state(), spec_.table, spec_.fields);
     description_ += packed_partitioning({spec_.partitioned_by, context.state().scope().ownership});

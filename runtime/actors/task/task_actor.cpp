@@ -10,6 +10,7 @@
 #include <weir/actors/bounded_stream.hpp>
 #include <weir/actors/credit_wait.hpp>
 #include <weir/actors/link_actor.hpp>
+#include <weir/actors/machine_clocks.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/parcels.hpp>
 #include <weir/actors/run_queue.hpp>
@@ -34,7 +35,7 @@ constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a momen
 constexpr std::chrono::microseconds kStepAside(50);      // in which the actor's turn ends
 constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
-class TaskShell final : public TaskEnvironment, private CrashSite {
+class TaskShell final : public TaskEnvironment, public TaskClocks, private CrashSite {
  public:
   TaskShell(caf::event_based_actor* self, TaskActorOptions options)
       : self_(self), options_(std::move(options)), operators_(options_.plan->name(wiring().vertex)) {}
@@ -321,7 +322,8 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     reporter_.report(*task_);  // whoever hears this looks at the figures next
     self_->send(options_.job, message::Completed{options_.number, checkpoint, flushes_.take(checkpoint).value_or(0), awaits_upload});
   }
-  ProcessingTime now() const override { return options_.clock->now(); }
+  TaskTime time() const override { return clocks_.read(); }
+  ProcessingTime now() const override { return time().monotonic; }
   std::int64_t ticks_ns() const override { return steady_ns(); }
   void wake_at(ProcessingTime time) override {
     if (!alarms_.set(time)) return;
@@ -467,6 +469,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   bool running_ = false;    // told to go
   bool failed_ = false;     // nothing touches the task any more
   bool scheduled_ = false;  // a Run is on its way
+  mutable MachineClocks clocks_{*options_.clock};
   Alarms alarms_;
   RowWatch watch_;
   TaskViewReader views_;

@@ -8,6 +8,7 @@
 #include <weir/dataflow/change_holder.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/held_changes.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/replay_window.hpp>
 #include <weir/dataflow/task_services.hpp>
@@ -44,6 +45,7 @@ class NetChanges : public Operator, public ChangeHolder {
       : sink_(std::move(sink)), options_(options), codec_(options.make_codec()), key_groups_(std::move(key_groups)) {}
 
   void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
     context_ = &context;
     task_ = &context.task_services();
     feedback_ = task_->sink_feedback();
@@ -88,7 +90,7 @@ class NetChanges : public Operator, public ChangeHolder {
       warn(context_->name(), "the job stops before the changes of some keys are final; they are written only if the job is resumed");
     NetChangeProgress progress{codec_->format(), held_->last_sequence(), has_committed_, replay_.left(), {}};
     // A state directory can be an old copy, too. Only a source's own deletions are written for that mere possibility.
-    if (task_->may_be_replayed() || options_.is_copy) progress.replayable_since_ms = context_->now().ms;
+    if (task_->may_be_replayed() || options_.is_copy) progress.replayable_since_ms = wall_time(*context_).ms;
     *progress_ = {std::move(progress)};
     sink_->before_snapshot(checkpoint);
     continue_release();
@@ -134,7 +136,7 @@ class NetChanges : public Operator, public ChangeHolder {
  private:
   void restore() {
     OperatorState& state = context_->state();
-    const ProcessingTime now = context_->now();
+    const ProcessingTime now = wall_time(*context_);
     progress_ = &state.list<NetChangeProgress>(annotation_name("held changes"), ChunkKind::Union);
     std::int64_t last_sequence = 0;
     Duration replay = state.restored() && progress_->empty() ? kUnknownReplay : Duration(0);
@@ -144,7 +146,7 @@ class NetChanges : public Operator, public ChangeHolder {
       const Duration age(now.ms - stored.replayable_since_ms.value_or(now.ms));
       replay = std::max({replay, stored.replay_left, ReplayWindow::kSlowdown * age});
     }
-    if (options_.hold != Hold::UntilEnd) replay_ = ReplayWindow(replay, now);
+    if (options_.hold != Hold::UntilEnd) replay_ = ReplayWindow(replay, context_->now());
     held_.emplace(state, last_sequence);
     if (held_->empty() || progress_->empty() || progress_->front().format == codec_->format()) return;
     throw PermanentFailure(

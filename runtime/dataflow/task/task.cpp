@@ -107,9 +107,7 @@ void Task::on_time() {
   overtake_if_due();
   overtake_downstream_if_due();
   for (const auto& context : contexts_) {
-    if (!context->wake_) continue;
-    if (*context->wake_ > now) environment_.wake_at(*context->wake_);
-    else time_due_ = true;
+    if (context->timer_.on_alarm()) time_due_ = true;
   }
   source_waits_ = false;
   finish_waits_ = false;
@@ -118,13 +116,12 @@ void Task::on_time() {
 /// Calls the next operator whose time has come; those whose finish() is done emit nothing more.
 bool Task::step_time() {
   if (!time_due_) return false;
-  const ProcessingTime now = environment_.now();
   for (auto index = static_cast<std::uint32_t>(finishing_.value_or(0)); index < nodes_.size(); ++index) {
-    Context& context = *contexts_[index];
-    if (!context.wake_ || *context.wake_ > now) continue;
-    context.wake_.reset();
+    OperatorTimer& timer = contexts_[index]->timer_;
+    const std::optional<ProcessingTime> now = timer.take_due();
+    if (!now) continue;
     enter(index);
-    if (nodes_[index].op->on_processing_time(now) == Progress::More) context.wake_ = now;
+    if (nodes_[index].op->on_processing_time(*now) == Progress::More) timer.repeat();
     return true;
   }
   time_due_ = false;

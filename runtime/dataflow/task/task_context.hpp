@@ -7,19 +7,20 @@
 
 #include <weir/dataflow/late_records.hpp>
 #include <weir/dataflow/memory_limit.hpp>
+#include <weir/dataflow/operator_timer.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
+#include <weir/dataflow/running_task.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/dataflow/task_meter.hpp>
-#include <weir/dataflow/task_services.hpp>
 #include <weir/dataflow/task_transactions.hpp>
 
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext, public TaskServices {
+class Task::Context final : public OperatorContext, public RunningTask {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
-      : task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
+      : timer_(task.environment_), task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
 
   OperatorState& state() override { return state_; }
   const std::string& name() const override { return task_.nodes_[node_].name; }
@@ -67,12 +68,8 @@ class Task::Context final : public OperatorContext, public TaskServices {
     emit_idle();
   }
   EventTime watermark() const override { return watermark_; }
-  ProcessingTime now() const override { return task_.environment_.now(); }
-  void wake_at(ProcessingTime time) override {
-    if (wake_ && *wake_ <= time) return;
-    wake_ = time;
-    task_.environment_.wake_at(time);
-  }
+  ProcessingTime now() const override { return timer_.now(); }
+  void wake_at(ProcessingTime time) override { timer_.wake_at(time); }
   Waker waker() override { return task_.environment_.waker(); }
   bool aligning() const override { return task_.gate_.aligning(); }
   bool last_snapshot() const override { return task_.last_snapshot_; }
@@ -110,6 +107,8 @@ class Task::Context final : public OperatorContext, public TaskServices {
     return inputs.empty() ? nullptr : &inputs.front();
   }
   SinkFeedbackPtr sink_feedback() override { return sink_feedback_; }
+  void use_monotonic_clock() override { timer_.use_monotonic_clock(); }
+  ProcessingTime wall_time() const override { return timer_.wall_time(); }
 
   /// The task delivers records and watermarks through these functions, which hold the records that are late in their own split
   /// (late_records.hpp).
@@ -119,7 +118,7 @@ class Task::Context final : public OperatorContext, public TaskServices {
   Progress advance(EventTime watermark);
 
   EventTime watermark_ = EventTime::min();
-  std::optional<ProcessingTime> wake_;
+  OperatorTimer timer_;
   TimeSaid said_;            // to what reads the operator's outputs
   std::size_t emitted_ = 0;  // records, since the task got its channels
 

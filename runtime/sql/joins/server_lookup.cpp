@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/waiting_rows.hpp>
@@ -24,6 +25,7 @@ class ServerLookup final : public ContextOperator {
         output_(spec_.join) {}
 
   void open(OperatorContext& context) override {
+    use_monotonic_clock(context);
     ContextOperator::open(context);
     key_values_.open(context);
     table_.open(context);

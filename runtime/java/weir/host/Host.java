@@ -40,8 +40,8 @@ public final class Host {
       setup = null; // frees the contents of the jars
       answer.send(new FileOutputStream(FileDescriptor.in).getChannel());
       requests.read(); // returns when the engine has ended
-      long deadline = System.currentTimeMillis() + CLOSE_MILLIS;
-      for (Thread connection : CONNECTIONS) connection.join(Math.max(1, deadline - System.currentTimeMillis()));
+      long deadline = System.nanoTime() / 1_000_000 + CLOSE_MILLIS;
+      for (Thread connection : CONNECTIONS) connection.join(Math.max(1, deadline - System.nanoTime() / 1_000_000));
     } catch (IOException engineIsGone) {
       // Nobody is left to tell.
     } finally {
