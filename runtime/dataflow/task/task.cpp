@@ -301,11 +301,17 @@ bool Task::step_source() {
   enter(0);
   origin_.read_ns = lap_ns_;
   const std::uint64_t read_before = metrics_.records_read;
+  const std::size_t split_events_before = contexts_[0]->split_events_;
   const SourceOperator::Poll poll = source_->poll(records);
   if (is_limited) limit_->read(metrics_.records_read - read_before);
   if (postponed_.empty()) {
     const std::int64_t spent_ns = time_or_bytes(lap(), step_bytes_);
+    // An idle source polls quickly too. If its polls grew, it would read a whole backlog before its receivers have reported their speed.
+    const bool was_filled = poll.state == SourceOperator::Poll::State::More && contexts_[0]->split_events_ == split_events_before;
+    const std::size_t used = was_filled ? records : metrics_.records_read - read_before;
+    const std::size_t proven = std::max(poll_records_, 2 * std::max<std::size_t>(used, options_.credit.initial_batch()));
     adapt_poll(spent_ns);
+    if (!edges_.empty()) poll_records_ = std::min(poll_records_, proven);
     const std::size_t least = pace_.polled(metrics_.records_read - read_before, spent_ns);
     poll_records_ = std::max(poll_records_, std::min<std::size_t>(least, options_.credit.batch_records));
   } else {

@@ -67,6 +67,8 @@ void Task::rewire(TaskPorts ports, std::vector<TaskInput> inputs, std::vector<Ta
   connect_outputs(std::move(outputs));
   metrics_ = {};  // they count from the beginning of an attempt
   for (auto& context : contexts_) context->emitted_ = 0;
+  // The new receivers have not reported their speed yet, and a source usually has a backlog when its job is rescaled.
+  if (!edges_.empty()) poll_records_ = std::min<std::size_t>(poll_records_, options_.credit.initial_batch());
   rewired_ = true;
   release(held_at_);
 }

@@ -47,7 +47,10 @@ class Task::Context final : public OperatorContext, public RunningTask {
     const std::size_t wanted = task_.batch_records();
     return credit.turn.count() == 0 ? wanted : std::min(wanted, std::max<std::size_t>(credit.initial_batch(), emitted_));
   }
-  void forward(const SplitEvent& event) override { task_.forward_split(node_, event); }
+  void forward(const SplitEvent& event) override {
+    ++split_events_;
+    task_.forward_split(node_, event);
+  }
   bool wants_split(const std::string& split) override { return task_.wants_split(node_, split); }
   std::optional<EventTime> split_time(const std::string& split) override { return task_.split_time(node_, split); }
   void emit_watermark(EventTime time) override {
@@ -123,6 +126,7 @@ class Task::Context final : public OperatorContext, public RunningTask {
   std::size_t emitted_ = 0;  // records, since the task got its channels
 
   SplitEvent::Input input_ = {};  // of a source, as it last reported
+  std::size_t split_events_ = 0;
 
   LateRecords* late_ = nullptr;                     // a table of its state; null unless the operator has a lateness horizon
   bool releasing_ = false;                          // the batch being processed came from there
