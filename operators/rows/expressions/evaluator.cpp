@@ -7,6 +7,7 @@
 
 #include <weir/rows/evaluation_plan.hpp>
 #include <weir/rows/function.hpp>
+#include <weir/rows/hosted_kernel.hpp>
 #include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
@@ -67,7 +68,12 @@ class Evaluator::Program {
       kernels_.push_back(step.kind == Step::Kind::Call ? step.call.function().kernel(step.call) : nullptr);
   }
 
-  void open(const OperatorContext& task) { task_ = &task; }
+  void open(const OperatorContext& task) {
+    task_ = &task;
+    for (const KernelPtr& kernel : kernels_) {
+      if (auto* hosted = dynamic_cast<HostedKernel*>(kernel.get())) hosted->open(task);
+    }
+  }
   const RowNumbers& passed() const { return passed_; }
 
   Vectors evaluate(const Vectors& columns, std::size_t size) {

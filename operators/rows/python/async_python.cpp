@@ -12,6 +12,7 @@
 #include <utility>
 
 #include <weir/dataflow/operator_clock.hpp>
+#include <weir/dataflow/running_task.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/python_link.hpp>
@@ -36,6 +37,7 @@ class AsyncPython final : public ContextOperator {
     ContextOperator::open(context);
     waiting_.open(context.state(), layout_.partitioning.input, layout_.partitioning.key.partitioned_by);
     enqueue_restored();
+    if (awaits_switch(context)) connect();
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
@@ -113,6 +115,7 @@ class AsyncPython final : public ContextOperator {
 
   bool takes_batches() const { return concurrency_.batch_rows > 0; }
   std::size_t calls() const { return std::min(concurrency_.calls, takes_batches() ? requests_.size() : sent_ - completed_); }
+  void connect() { link_ = std::make_unique<PythonLink>(code_, kind_, std::vector<Fields>{arguments_->fields(), added_}, context()); }
   std::int64_t age_ns(const Request& request) { return std::chrono::nanoseconds(context().now() - request.sent).count(); }
 
   void enqueue_restored() {
@@ -146,7 +149,7 @@ class AsyncPython final : public ContextOperator {
 
   /// Connects lazily, since an operator that opens ahead must have no external effects.
   void send_next() {
-    if (!link_) link_ = std::make_unique<PythonLink>(code_, kind_, std::vector<Fields>{arguments_->fields(), added_}, context());
+    if (!link_) connect();
     const RowBatch& rows = rows_of(*unsent_.front());
     MessageWriter question;
     write_columns(question.add_number(static_cast<std::int64_t>(rows.size())), rows.columns, arguments_->fields());

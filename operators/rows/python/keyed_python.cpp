@@ -41,6 +41,7 @@ class KeyedPython final : public ContextOperator {
     event_timers_.open(context.state(), names.key_table_name("timers"));
     clock_timers_.open(context.state(), names.key_table_name("clock timers"));
     await_clock();
+    channel_.prepare(context);
   }
   void catch_up() override { await_clock(); }
 

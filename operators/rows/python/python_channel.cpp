@@ -2,20 +2,28 @@
 
 #include <utility>
 
+#include <weir/dataflow/running_task.hpp>
+
 namespace weir::rows {
 
 PythonChannel::PythonChannel(PythonCode code, std::string kind, std::vector<Fields> fields)
     : code_(std::move(code)), kind_(std::move(kind)), fields_(std::move(fields)) {}
 
+void PythonChannel::prepare(const OperatorContext& context) {
+  if (!socket_.valid() && awaits_switch(context)) connect(context);
+}
+
+void PythonChannel::connect(const OperatorContext& context) {
+  socket_ = code_.host->connect(context.task());
+  MessageWriter first;
+  first.add(kind_).add(code_.name);
+  for (const Fields& fields : fields_) write_fields(first, fields);
+  send_message(socket_.get(), first);
+  wants_events_ = !receive_answer(socket_.get()).at_end();
+}
+
 MessageReader PythonChannel::ask(const MessageWriter& question, const OperatorContext& context) {
-  if (!socket_.valid()) {
-    socket_ = code_.host->connect(context.task());
-    MessageWriter first;
-    first.add(kind_).add(code_.name);
-    for (const Fields& fields : fields_) write_fields(first, fields);
-    send_message(socket_.get(), first);
-    wants_events_ = !receive_answer(socket_.get()).at_end();
-  }
+  if (!socket_.valid()) connect(context);
   send_message(socket_.get(), question);  // a dead process is detected by its missing answer
   return receive_answer(socket_.get());
 }

@@ -35,12 +35,16 @@ class PythonChannel {
  public:
   PythonChannel(PythonCode code, std::string kind, std::vector<Fields> fields);
 
+  /// Connects now if the task awaits the switch of a live change. Throws Failure.
+  void prepare(const OperatorContext& context);
   /// Waits for the answer, and returns what follows its "ok". Throws Failure.
   MessageReader ask(const MessageWriter& question, const OperatorContext& context);
   /// Sends an event, "checkpoint" or "finish", and waits until it is handled. Does nothing unless Python has asked for events.
   void notify(std::string_view event, const OperatorContext& context);
 
  private:
+  void connect(const OperatorContext& context);
+
   PythonCode code_;
   std::string kind_;
   std::vector<Fields> fields_;

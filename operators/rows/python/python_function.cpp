@@ -19,6 +19,10 @@ class PythonFunction final : public GatheringOperator {
         added_(layout_.added_fields()),
         channel_(code, kind_, {arguments_, added_}) {}
 
+  void open(OperatorContext& context) override {
+    GatheringOperator::open(context);
+    channel_.prepare(context);
+  }
   bool opens_ahead() const override { return true; }
 
   void before_snapshot(CheckpointId checkpoint) override {

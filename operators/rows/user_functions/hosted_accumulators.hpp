@@ -43,7 +43,10 @@ class HostedAccumulators : public std::enable_shared_from_this<HostedAccumulator
 
   /// `shape` describes the format of the stored values.
   HostedAccumulators(const std::shared_ptr<const UserCall>& call, std::string_view shape);
-  void open(const OperatorContext& task) { task_ = &task; }
+  void open(const OperatorContext& task) {
+    task_ = &task;
+    instance_.prepare(task);
+  }
 
   /// The prefix of each stored value. untagged() removes it, and refuses a value of another format.
   const std::string& tag() const { return tag_; }

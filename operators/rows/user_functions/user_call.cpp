@@ -2,15 +2,18 @@
 
 #include <utility>
 
+#include <weir/rows/hosted_kernel.hpp>
 #include <weir/rows/user_channel.hpp>
 
 namespace weir::rows {
 namespace {
 
 /// Sends the rows that need a result to the function's process, in one request per batch.
-class UserKernel final : public Kernel {
+class UserKernel final : public HostedKernel {
  public:
   explicit UserKernel(const UserCall& call) : instance_(call.shared_from_this()) {}
+
+  void open(const OperatorContext& task) override { instance_.prepare(task); }
 
   Vector run(const Operands& in) override {
     Vectors arguments;

@@ -8,6 +8,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <weir/dataflow/running_task.hpp>
+
 namespace weir::rows {
 namespace {
 
@@ -85,6 +87,10 @@ UserInstance::UserInstance(std::shared_ptr<const UserCall> call)
     : call_(std::move(call)),
       parameters_(transferred_type(DataType::row(call_->signature.parameters)).fields),
       result_(transferred_type(call_->signature.result)) {}
+
+void UserInstance::prepare(const OperatorContext& task) {
+  if (!channel_ && awaits_switch(task)) channel_ = open(&task);
+}
 
 MessageWriter UserInstance::request(UserRequest kind, const Vectors& arguments, std::size_t size) const {
   MessageWriter message = user_request(kind);

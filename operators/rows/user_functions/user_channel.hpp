@@ -45,11 +45,13 @@ class UserChannel {
   Descriptor socket_;
 };
 
-/// The instance that serves one call in one task. It is opened by its first request. Its metrics belong to the operator that creates it.
+/// The instance that serves one call in one task. Its metrics belong to the operator that creates it.
 class UserInstance {
  public:
   explicit UserInstance(std::shared_ptr<const UserCall> call);
 
+  /// Opens the function now if the task awaits the switch of a live change. Otherwise the first request opens it.
+  void prepare(const OperatorContext& task);
   MessageWriter request(UserRequest kind, const Vectors& arguments, std::size_t size) const;
   /// Returns what follows the metrics. `task` may be null.
   MessageReader ask(const MessageWriter& request, const OperatorContext* task);

@@ -10,7 +10,9 @@ Task::Task(TaskOptions options, std::vector<TaskNode> nodes, TaskEnvironment& en
     : options_(std::move(options)), environment_(environment), nodes_(std::move(nodes)) {
   make_contexts();
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
+    contexts_[index]->awaits_switch_ = true;
     if (nodes_[index].op->opens_ahead()) open(index);
+    contexts_[index]->awaits_switch_ = false;
   }
 }
 

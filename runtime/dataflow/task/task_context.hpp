@@ -112,6 +112,7 @@ class Task::Context final : public OperatorContext, public RunningTask {
   SinkFeedbackPtr sink_feedback() override { return sink_feedback_; }
   void use_monotonic_clock() override { timer_.use_monotonic_clock(); }
   ProcessingTime wall_time() const override { return timer_.wall_time(); }
+  bool awaits_switch() const override { return awaits_switch_; }
 
   /// The task delivers records and watermarks through these functions, which hold the records that are late in their own split
   /// (late_records.hpp).
@@ -122,6 +123,7 @@ class Task::Context final : public OperatorContext, public RunningTask {
 
   EventTime watermark_ = EventTime::min();
   OperatorTimer timer_;
+  bool awaits_switch_ = false;
   TimeSaid said_;            // to what reads the operator's outputs
   std::size_t emitted_ = 0;  // records, since the task got its channels
 
