@@ -21,6 +21,7 @@ constexpr double kLeastGain = 1.1;  // in records, for more tasks to have helped
 constexpr std::uint32_t kWindowsToGrow = 2;
 constexpr std::uint32_t kWindowsToShrink = 12;
 constexpr double kLeastKeyedRecords = 100;  // with fewer, chance alone makes a key look hot
+constexpr double kLeastNamedRecords = 30;   // suffice if the senders have also seen the key recur
 
 std::string whole(double number) { return std::to_string(std::llround(number)); }
 
@@ -36,25 +37,34 @@ const ShapeOperator& head_of(const Autoscaler::Look& look, std::uint32_t vertex)
 struct HottestBin {
   double share = 0;  // 0: not known
   std::string name;  // its key, if one stands out
+  bool is_reliable = false;  // the share is based on enough records to decide against more tasks
 };
 
+/// The bins cover only the last seconds, which are few records for a slow function. The senders find recurring keys over a number of samples
+/// instead, so a key that they name is hot at any rate.
 HottestBin hottest_bin(const Autoscaler::Look& look, std::uint32_t vertex) {
   const auto bins = look.loads.find(vertex);
   const double all = bins == look.loads.end() ? 0 : std::accumulate(bins->second.begin(), bins->second.end(), 0.0);
-  if (all < kLeastKeyedRecords) return {};
+  if (all == 0) return {};
   const auto most = std::ranges::max_element(bins->second);
   const std::uint32_t shift = bin_shift(look.shape.key_groups);
   const auto bin = static_cast<KeyGroup>(most - bins->second.begin());
-  HottestBin hottest{static_cast<double>(*most) / all, "key group " + std::to_string(bin << shift)};
+  const double share = static_cast<double>(*most) / all;
   for (const auto& [place, text] : look.hot_keys) {
-    if (place.first == vertex && place.second >> shift == bin) hottest.name = "key " + text;
+    if (place.first == vertex && place.second >> shift == bin) return {share, "key " + text, all >= kLeastNamedRecords};
   }
-  return hottest;
+  return all < kLeastKeyedRecords ? HottestBin() : HottestBin{share, "key group " + std::to_string(bin << shift), true};
+}
+
+/// 0 if it is not known.
+double reliable_hot_share(const Autoscaler::Look& look, std::uint32_t vertex) {
+  const HottestBin bin = hottest_bin(look, vertex);
+  return bin.is_reliable ? bin.share : 0;
 }
 
 /// More tasks than this would leave the one with the hottest key the busiest. That key's range has a neighbour on either side.
 std::uint32_t most_of_use(const Autoscaler::Look& look, std::uint32_t vertex) {
-  const double share = hottest_bin(look, vertex).share;
+  const double share = reliable_hot_share(look, vertex);
   return share > 0 ? std::min(look.most, static_cast<std::uint32_t>(std::ceil(1 / share)) + 1) : look.most;
 }
 
@@ -158,7 +168,7 @@ Autoscaler::Decision Autoscaler::relieve(const Look& look, const std::vector<Loa
     return {.want = Want::Back, .change = {grown->back.what + " (" + in_vain + ")", grown->back.step}, .futile = Futile{name, in_vain}};
   }
   if (const Futile* futile = futile_.about(name)) return but(cause.empty() ? futile->why : in_vain);
-  const bool one_key_fills_it = tasks > 1 && kLeastGain * hottest_bin(look, busiest).share >= load.hottest / load.busy;
+  const bool one_key_fills_it = tasks > 1 && kLeastGain * reliable_hot_share(look, busiest) >= load.hottest / load.busy;
   if (one_key_fills_it) return but(cause);
   if (!look.against_scaling.empty()) return but("more tasks cannot help: " + look.against_scaling);
   const bool behind = load.hottest >= kSaturated || std::ranges::max(loads, {}, &Load::held_back).held_back >= kSaturated;

@@ -112,6 +112,27 @@ TEST_CASE("the autoscaler names the key that fills a task, and adds no tasks for
   CHECK(job.autoscaler.advice().ends_with("key 'Oslo' has 60% of the records"));
 }
 
+TEST_CASE("the autoscaler names a hot key at a low rate, if its senders have seen it recur") {
+  const auto advice = [](std::uint64_t records, const decltype(Autoscaler::Look::hot_keys)& keys) {
+    ScaledJob job;
+    job.run_with(2);
+    std::vector<std::uint64_t> bins(job.shape.key_groups);
+    bins.front() = records / 5 * 4;
+    bins.back() = records / 5;
+    for (int window = 0; window < 3; ++window) {
+      for (TaskWork& task : job.work) task.ran_ns += 1'000'000'000;
+      job.work[1].busy_ns += 1'000'000'000;
+      job.work[2].busy_ns += 250'000'000;
+      job.autoscaler.observe({job.shape, job.plan, job.work, {{1, bins}}, 2, keys});
+    }
+    return job.autoscaler.advice();
+  };
+  for (const std::uint64_t records : {5U, 75U}) {
+    CHECK(advice(records, {{{1, 0}, "'Oslo'"}}).ends_with("key 'Oslo' has 80% of the records"));
+    CHECK(advice(records, {}).ends_with("more tasks would not fit or would not help"));
+  }
+}
+
 TEST_CASE("the autoscaler names the split that fills a task, and takes back the tasks that got none") {
   ScaledJob job;
   job.shape.edges.clear();
