@@ -198,7 +198,9 @@ void PartFiles::remove_leftovers() {
       outdated_.push_back(path);
       if (known) lane->next_number = std::max(lane->next_number, part->number + 1);
     } else if (is_hidden || !known || part->number >= lane->next_number || part->number < lane->first_number) {
-      remove(path);
+      // If this worker was frozen, a published part may be its successor's. The leader's next message proves that there is none.
+      if (!is_hidden && self.job != 0) outdated_.push_back(path);
+      else remove(path);
     }
   }
   if (begin_ == Begin::Fresh) own_lane().first_number = own_lane().next_number;
@@ -355,6 +357,9 @@ void PartFiles::on_processing_time(ProcessingTime now) {
 void PartFiles::before_snapshot(CheckpointId checkpoint) {
   claim_.before_snapshot(checkpoint);
   if (context_->checkpointed()) disposable_.reset();
+  if (begin_ == Begin::Restored) {  // this checkpoint may use their numbers again
+    for (const auto& part : std::exchange(outdated_, {})) remove(part);
+  }
   const TaskServices& task = context_->task_services();
   if (context_->last_snapshot() || task.is_savepoint() || task.flushes()) finish();
   PartLane& lane = own_lane();

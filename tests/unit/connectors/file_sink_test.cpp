@@ -453,6 +453,26 @@ TEST_CASE("what a dead attempt that comes back still writes is in no part") {
   CHECK(rows_in(out) == first_numbers(4));
 }
 
+TEST_CASE("a worker removes parts that its checkpoint does not cover only after it has heard from the leader") {
+  const TemporaryDirectory directory;
+  const auto out = directory / "out";
+  const auto sink = factory(Files{.directory = out});
+  TaskHarness first(sink, {.attempt = {3, 1}});
+  push(first, 0, 2);
+  const Snapshot covered = first.snapshot();
+  TaskHarness successor(sink, {.attempt = {3, 3}}, {&covered});
+  push(successor, 2, 4);
+  successor.end_of_input();
+  (void)successor.snapshot();
+  successor.complete();
+
+  const TaskHarness thawed(sink, {.attempt = {3, 2}}, {&covered});
+  CHECK(rows_in(out) == first_numbers(4));
+  TaskHarness rewound(sink, {.attempt = {3, 4}}, {&covered});
+  (void)rewound.snapshot();
+  CHECK(rows_in(out) == first_numbers(2));
+}
+
 TEST_CASE("a worker's sink and a program do not write part files of one prefix, but all tasks of a job do") {
   const TemporaryDirectory directory;
   const Files sink{.directory = directory / "out"};
