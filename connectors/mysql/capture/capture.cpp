@@ -1,5 +1,6 @@
 // Chooses a server that has the position, and alternates between copying chunks and reading the log.
 #include <algorithm>
+#include <utility>
 
 #include <mysqld_error.h>
 
@@ -86,11 +87,22 @@ std::optional<std::string> gtids_at(SourceServer& server, const LogOffset& offse
   }
 }
 
+/// MySQL 8 logs DDL before information_schema shows its result. A table that was created or renamed just before the end of the log would be
+/// neither listed nor seen in the log. A position with GTIDs needs no wait, because it covers only visible transactions.
+void await_catalog(CaptureSession& session) {
+  const LogPosition& position = session.state.position;
+  if (position.gtids || session.options.start.is_in_past() || session.server.connection().version() < 80000) return;
+  const LogOffset read = std::exchange(session.offset, {position.file, position.offset});
+  ReadView(session).await_commits();
+  session.offset = read;
+}
+
 void establish_position(CaptureSession& session) {
   SourceServer& server = session.server;
   LogPosition& position = session.state.position;
   if (position.server.empty()) {
     position = start_position(server, session.options.start);
+    await_catalog(session);
   } else if (position.server != server.id()) {
     warn(session.capture.name, "failing over to " + server.title() + ", after the GTIDs '" + position.gtids.value_or("") + "'");
     position.file.clear();

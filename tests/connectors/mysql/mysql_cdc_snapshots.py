@@ -102,6 +102,17 @@ class Snapshots(CaptureTest):
             self.assertEqual(self.rows(script + "SELECT * FROM t;"), ["+I[1]"])
             run("COMMIT; DROP TABLE t")
 
+    def test_a_table_whose_new_name_is_logged_but_not_visible_is_copied(self):
+        self.only_on("MySQL")
+        self.without_gtids()
+        self.server.run("CREATE TABLE staged (id INT PRIMARY KEY, n INT); INSERT INTO staged VALUES (1, 7)")
+        self.set_global("binlog_group_commit_sync_delay", 1000000)
+        before = self.start_here()
+        with ThreadPoolExecutor(1) as threads:
+            threads.submit(self.server.run, "RENAME TABLE staged TO t")
+            self.wait_until(lambda: self.start_here() != before, "the logged statement")
+            self.assertEqual(self.rows(self.table("n INT", ", 'scan.startup.mode' = 'snapshot'") + "SELECT * FROM t;"), ["+I[7]"])
+
     def test_a_transaction_that_is_logged_but_not_visible_is_not_lost(self):
         self.only_on("MySQL")
         self.server.run("CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 0)")
