@@ -149,6 +149,7 @@ nav:
       - faker: connectors/faker.md
       - For all connectors:
           - Exactly-once sinks: connectors/exactly-once.md
+          - Fencing: connectors/fencing.md
           - Source transactions: connectors/transactions.md
           - Net changes at keyed sinks: connectors/net-changes.md
           - Bad rows and dead letters: connectors/bad-rows.md

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from harness import WEIR
 from nodes import free_port
+from old_attempts import OldAttemptTest
 from search_server import Search
 from servers import PASSWORD, ScriptTest, make_certificate
 from wheels import python_environment
@@ -216,6 +217,12 @@ class Demo(unittest.TestCase):
         printed = subprocess.run(["bash", script, "--mysql", Path(WEIR).parent], stdout=subprocess.PIPE, text=True, check=True).stdout
         self.assertIn("The index has 4500 documents", printed)
         self.assertIn("3\tlamp\tpaid\tcustomer 3\tBergen", printed)
+
+
+class Fencing(OldAttemptTest):
+    def test_a_running_old_attempt_yields(self):
+        search.ask("PUT", "/latest")
+        self.check_that_old_attempt_yields(search.options("latest"), lambda: [row["v"] for row in search.documents("latest").values()])
 
 
 if __name__ == "__main__":

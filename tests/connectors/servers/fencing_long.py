@@ -1,0 +1,207 @@
+#!/usr/bin/env python3
+"""An old attempt neither overwrites the results of its successor nor blocks it, on real servers."""
+
+import socket
+import struct
+import unittest
+
+from harness import printed_by
+from mysql_server import MySql
+from nodes import free_ports
+from old_attempts import Cable, OldAttemptTest
+from run import SECONDS
+from servers import PASSWORD, Broker, Database, require
+
+TOPIC, TRANSACTIONAL_ID = 2, 5  # resource types of Kafka's ACLs
+TERMINATED = "terminated the sessions of an earlier attempt"
+
+
+class CabledBroker(Broker):
+    def __init__(self, *settings):
+        require("kafka", "kcat")
+        port, inner, controller = free_ports(3)
+        self.cable = Cable(unittest.addModuleCleanup, port)
+        self.address = f"127.0.0.1:{inner}"  # for the broker itself and for the test
+        self.start(
+            "kafka/broker.sh",
+            port,
+            controller,
+            f"listeners=CABLE://127.0.0.1:{port},PLAINTEXT://{self.address},CONTROLLER://127.0.0.1:{controller}",
+            f"advertised.listeners=CABLE://127.0.0.1:{self.cable.port},PLAINTEXT://{self.address}",
+            "listener.security.protocol.map=CABLE:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+            *("auto.create.topics.enable=true", "num.partitions=3", "broker.session.timeout.ms=60000", *settings),
+        )
+
+    def deny(self, resource_type, prefix):
+        """Forbids everybody all operations on the names with this prefix, by a CreateAcls request of version 1."""
+
+        def text(value):
+            return struct.pack(">h", len(value)) + value.encode()
+
+        prefixed, all_operations, deny = b"\4", b"\2", b"\2"
+        request = struct.pack(">hhihib", 30, 1, 0, -1, 1, resource_type)
+        request += text(prefix) + prefixed + text("User:*") + text("*") + all_operations + deny
+        with socket.create_connection(("127.0.0.1", self.cable.target), SECONDS) as broker:
+            broker.sendall(struct.pack(">i", len(request)) + request)
+            assert broker.recv(1024)[16:18] == b"\0\0", "the broker has refused the ACL"
+
+    def sink(self, topic):
+        self.create(topic)
+        return f"""'connector' = 'upsert-kafka', 'topic' = '{topic}', 'properties.bootstrap.servers' = '127.0.0.1:{self.cable.port}',
+                   'key.format' = 'csv', 'value.format' = 'csv', 'properties.compression.type' = 'none'"""
+
+    def last_values(self, topic, isolation="read_committed"):
+        lines = self.kcat("-C", "-t", topic, "-e", "-q", "-X", "fetch.wait.max.ms=10", "-X", f"isolation.level={isolation}")
+        return list(dict(line.split(",") for line in lines.decode().split()).values())
+
+
+class Kafka(OldAttemptTest):
+    @classmethod
+    def setUpClass(cls):
+        authorizer = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+        cls.broker = CabledBroker(authorizer, "allow.everyone.if.no.acl.found=true")
+        cls.broker.deny(TOPIC, "denied")
+        cls.broker.deny(TRANSACTIONAL_ID, "denied")
+
+    def values_after_delay(self, topic, options="", tasks=1):
+        self.submit_to(self.broker.sink(topic) + options, "--parallelism", str(tasks))
+        self.advance(1, lambda: self.broker.last_values(topic))
+        self.lose_worker_at(self.broker.cable, b"version2", 2)
+        if tasks > 1:
+            self.weir("rescale", "latest", str(tasks - 1))
+        self.advance(3, lambda: self.broker.last_values(topic))
+        self.broker.cable.deliver()
+        return set(self.broker.last_values(topic, "read_uncommitted"))
+
+    def test_delayed_messages_are_rejected(self):
+        self.assertEqual(self.values_after_delay("delayed"), {"version3"})
+
+    def test_delayed_messages_are_rejected_after_rescaling(self):
+        self.assertEqual(self.values_after_delay("rescaled", tasks=3), {"version3"})
+
+    def test_delayed_messages_of_librdkafka_are_rejected(self):
+        self.assertEqual(self.values_after_delay("library", ", 'properties.metadata.max.age.ms' = '60000'"), {"version3"})
+
+    def test_delayed_messages_of_an_exactly_once_sink_are_rejected(self):
+        self.assertEqual(self.values_after_delay("once", ", 'sink.delivery-guarantee' = 'exactly-once'"), {"version3"})
+
+    def test_without_fencing_delayed_messages_overwrite_newer_ones(self):
+        self.assertIn("version2", self.values_after_delay("unfenced", ", 'sink.fencing' = 'false'"))
+
+    def test_a_running_old_attempt_yields(self):
+        self.check_that_old_attempt_yields(self.broker.sink("yields"), lambda: self.broker.last_values("yields"))
+
+    def test_a_sink_without_the_right_to_transactions_warns_and_writes(self):
+        self.submit_to(self.broker.sink("forbidden") + ", 'sink.transactional-id-prefix' = 'denied'")
+        self.advance(1, lambda: self.broker.last_values("forbidden"))
+        self.wait_for_log("writes without fencing")
+
+    def test_a_sink_without_a_usable_markers_topic_warns_and_writes(self):
+        self.submit_to(self.broker.sink("unmarked") + ", 'sink.markers-topic' = 'denied'")
+        self.advance(1, lambda: self.broker.last_values("unmarked"))
+        self.wait_for_log("writes without fencing")
+
+
+class KafkaWithoutTransactions(OldAttemptTest):
+    wait_seconds = OldAttemptTest.wait_seconds + 30  # for which the sink waits for a transaction coordinator
+
+    def test_the_sink_warns_and_writes(self):
+        broker = CabledBroker("transaction.state.log.replication.factor=3")
+        self.submit_to(broker.sink("plain"))
+        self.advance(1, lambda: broker.last_values("plain"))
+        self.wait_for_log("writes without fencing")
+
+
+class DatabaseTest(OldAttemptTest):
+    def setUp(self):
+        super().setUp()
+        self.cable = Cable(self.addCleanup, self.server.port)
+
+    def cabled(self, options):
+        """Also changes to a user without administrative privileges."""
+        return options.replace(str(self.server.port), str(self.cable.port)).replace("'weir'", "'plain'")
+
+    def check_open_transaction(self, trigger):
+        def read():
+            return self.server.run("SELECT v FROM latest")
+
+        self.submit_to(self.cabled(self.server.options("latest")))
+        self.advance(1, read)
+        self.lose_worker_at(self.cable, trigger, 2)
+        self.advance(3, read)
+        self.wait_for_log(TERMINATED)
+        self.cable.deliver()
+        self.assertEqual(set(read()), {"version3"})
+
+
+class Postgres(DatabaseTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = Database()
+        cls.server.run(f"""ALTER SYSTEM SET wal_sender_timeout = 0; SELECT pg_reload_conf();
+                           CREATE USER plain REPLICATION PASSWORD '{PASSWORD}';
+                           GRANT CREATE ON SCHEMA public TO plain; GRANT CREATE ON DATABASE postgres TO plain""")
+
+    def copying(self, table):
+        self.server.run(f"""SET ROLE plain; CREATE TABLE {table} (id int PRIMARY KEY); ALTER TABLE {table} REPLICA IDENTITY FULL;
+                            CREATE TABLE {table}_copy (id int PRIMARY KEY)""")
+        return f"""CREATE TABLE a (id INT PRIMARY KEY NOT ENFORCED) WITH ({self.cabled(self.server.capture_options(table))});
+                   CREATE TABLE b (id INT PRIMARY KEY NOT ENFORCED) WITH ({self.cabled(self.server.options(table + "_copy"))});
+                   INSERT INTO b SELECT id FROM a;"""
+
+    def copy_rows(self, table, *ids):
+        """Returns the process that reads the slot. A job's first row may be part of its snapshot."""
+        for row in ids:
+            self.server.run(f"INSERT INTO {table} VALUES ({row})")
+            self.wait_until(lambda row=row: self.server.run(f"SELECT id FROM {table}_copy WHERE id = {row}"), f"row {row}")
+        return self.server.run(f"SELECT active_pid FROM pg_replication_slots WHERE slot_name = '{table}'")
+
+    def test_the_successor_takes_the_locks(self):
+        self.server.run("SET ROLE plain; CREATE TABLE latest (k int PRIMARY KEY, v text)")
+        self.check_open_transaction(b"COMMIT\0")
+
+    def test_the_successor_takes_the_slot(self):
+        self.submit(self.copying("taken"))
+        self.copy_rows("taken", 1, 2)
+        self.cable.unplug()
+        self.kill_workers()
+        self.copy_rows("taken", 3)
+
+    def test_the_restart_of_another_job_leaves_the_slot_alone(self):
+        script = self.copying("kept")
+        self.submit(script)
+        reader = self.copy_rows("kept", 1, 2)
+        self.start_nodes(1, data="other")  # whose first job has the same number and name
+        self.submit(script.replace("'slot.name' = 'kept'", "'slot.name' = 'other'").replace("SELECT id", "SELECT -id"))
+        self.wait_until(lambda: self.server.run("SELECT id FROM kept_copy WHERE id = -2"), "the other job")
+        self.kill_workers()
+        self.copy_rows("kept", 3)
+        self.wait_until(lambda: self.server.run("SELECT id FROM kept_copy WHERE id = -3"), "its second attempt")
+        self.assertEqual(self.copy_rows("kept", 4), reader)
+
+    def test_a_running_old_attempt_does_not_take_the_slot_back(self):
+        self.submit(self.copying("contested"), "--max-failures", "1")
+        self.copy_rows("contested", 1, 2)
+        self.weir("tune", "latest", "checkpoint-interval=1h")  # so that the slot does not advance beyond the copied checkpoint
+        successor = self.start_successor()
+        self.wait_for(successor, lambda: "a later attempt of this job" in printed_by(self.nodes[0]), "the end of the old attempt")
+        self.wait_until(lambda: self.copy_rows("contested") != [""], "the new reader")
+        self.assertNotIn("a later attempt", printed_by(successor))
+
+
+class MySqlSink(DatabaseTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = MySql()
+
+    def cabled(self, options):
+        return super().cabled(options).replace("/shop", "/shop?useSSL=false&allowPublicKeyRetrieval=true")
+
+    def test_the_successor_takes_the_locks(self):
+        self.server.run(f"""CREATE USER plain IDENTIFIED BY '{PASSWORD}'; GRANT ALL ON shop.* TO plain;
+                            CREATE TABLE latest (k INT PRIMARY KEY, v TEXT)""")
+        self.check_open_transaction(b"COMMIT; ")
+
+
+if __name__ == "__main__":
+    unittest.main()
