@@ -114,6 +114,7 @@ weir_hold_runtime(weir_core rows tables)
 add_custom_target(weir ALL)
 add_dependencies(weir weir_core)
 weir_add_instantiations_module()
+weir_add_socket_guard_module()
 weir_add_modules()
 weir_add_java_host()
 

@@ -34,7 +34,7 @@ endforeach()
 # SQL's modules, each a package with the client libraries that it needs. The binary looks in ../lib/weir.
 get_property(weir_built_modules GLOBAL PROPERTY WEIR_BUILT_MODULES)
 cmake_path(SET weir_module_dir NORMALIZE "${CMAKE_INSTALL_BINDIR}/../lib/weir")
-install(TARGETS weir_instantiations_module LIBRARY DESTINATION "${weir_module_dir}" COMPONENT node)
+install(TARGETS weir_instantiations_module weir_socket_guard_module LIBRARY DESTINATION "${weir_module_dir}" COMPONENT node)
 foreach(module IN LISTS weir_built_modules)
   install(TARGETS weir_${module}_module LIBRARY DESTINATION "${weir_module_dir}" COMPONENT sql_${module})
 endforeach()

@@ -18,6 +18,16 @@ function(weir_add_instantiations_module)
   target_sources(weir_instantiations_module PRIVATE $<TARGET_OBJECTS:weir_instantiations>)
 endfunction()
 
+# Nodes preload this module into their workers, so it is always built with the binary.
+function(weir_add_socket_guard_module)
+  weir_add_module(socket_guard)
+  target_sources(weir_socket_guard_module PRIVATE "${PROJECT_SOURCE_DIR}/runtime/node/socket_guard/main.cpp")
+  target_compile_features(weir_socket_guard_module PRIVATE cxx_std_20)
+  target_compile_options(weir_socket_guard_module PRIVATE -fno-exceptions)
+  target_link_options(weir_socket_guard_module PRIVATE LINKER:--as-needed)
+  add_dependencies(weir_core weir_socket_guard_module)
+endfunction()
+
 # The static library weir_<name>_tables, from the sources in connectors/<name>/sql. Its headers are <weir/<name>_tables/FILE.hpp>.
 function(weir_add_tables name)
   set(target weir_${name}_tables)

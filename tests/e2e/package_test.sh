@@ -20,7 +20,7 @@ if [[ -z ${WEIR_TEST_LONG:-} ]]; then
 fi
 cpack --config "$build/CPackConfig.cmake" "${shortcuts[@]}" -B packages >cpack.log 2>&1 || { cat cpack.log; exit 1; }
 for package in packages/*.deb; do dpkg-deb --extract "$package" root; done
-modules=$(find "$build/lib" -path '*/lib/weir/*.so' ! -name instantiations.so -printf 'weir-sql-%f\n' | sed 's/\.so$//; s/sql-weir_//' | sort | xargs)
+modules=$(find "$build/lib" -path '*/lib/weir/*.so' ! -name instantiations.so ! -name socket_guard.so -printf 'weir-sql-%f\n' | sed 's/\.so$//; s/sql-weir_//' | sort | xargs)
 [[ ! -f $build/lib/weir/java/weir-host.jar ]] || modules="weir-java${modules:+ $modules}"
 [[ $(ls packages/*.deb | sed 's,.*/,,; s,_.*,,' | sort | xargs) == "libweir-dev weir${modules:+ $modules}" ]] || fail "these are not the packages: $(ls packages)"
 

@@ -103,6 +103,10 @@ void NodeWorkers::end(JobId job, std::uint64_t first, std::uint64_t up_to) {
   }
 }
 
+void NodeWorkers::extend_lease(std::optional<ProcessingTime> deadline) {
+  if (std::exchange(lease_, deadline) != deadline) services_.set_worker_lease(deadline);
+}
+
 void NodeWorkers::tick(ProcessingTime now) {
   for (auto& [key, worker] : workers_) {
     if (worker.retired && now - *worker.retired >= kLinger) services_.kill_worker(key.first, worker.process);

@@ -38,6 +38,10 @@ class NodeWorkers {
   /// Whether there is one for the packet's job and attempt, or is to be.
   bool has(const message::Packet& packet) const;
 
+  /// Sets when all workers are killed, by steady_now(). Absent, as initially: never.
+  void extend_lease(std::optional<ProcessingTime> deadline);
+  std::optional<ProcessingTime> lease() const { return lease_; }
+
   /// Ends those that were started and have not said hello for too long, or that were there ahead and are not needed any more.
   void tick(ProcessingTime now);
 
@@ -81,6 +85,7 @@ class NodeWorkers {
   std::string host_;
   std::filesystem::path jobs_;
   std::map<Key, OneWorker> workers_;
+  std::optional<ProcessingTime> lease_;
 };
 
 }  // namespace weir

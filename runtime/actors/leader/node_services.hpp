@@ -56,6 +56,8 @@ class NodeServices {
   virtual void start_confined_worker(JobId /*job*/, std::uint64_t /*attempt*/, const ConfinedWorker& /*worker*/) {}
   /// Ends it at once. No error when there is none. Where it is not the leader's will that it ends, `why` is told of its end.
   virtual void kill_worker(JobId job, std::uint64_t attempt, const std::string& why = "") = 0;
+  /// Sets when all workers are killed, by steady_now(), even if this process is frozen by then. Absent: never. Does not block.
+  virtual void set_worker_lease(std::optional<ProcessingTime> /*deadline*/) {}
 
   virtual bool has_bundle(const std::string& sha256) = 0;
   virtual Result<std::filesystem::path> bundle_file(const std::string& sha256) = 0;

@@ -184,6 +184,7 @@ class Worker {
   void on_change_report(const ChangeReport& report) { tell_node(wire::ChangeReported{report.what, report.token}); }
   /// A job that has ended is known by what its tasks had done when they published for the last time.
   void on_completed(const message::Completed& completed) {
+    if (completed.checkpoint == last_checkpoint_) options_.expect_exit(WorkerExit::Clean);
     if (completed.checkpoint == last_checkpoint_) tell_node(wire::Figures{{figures_of(completed.task)}});
     tell_node(wire::TaskPublished{completed.task, completed.checkpoint});
   }
@@ -290,6 +291,7 @@ class Worker {
 
   void retire() {
     retiring_ = true;
+    if (running_) options_.expect_exit(WorkerExit::Clean);
     options_.views->hide(options_.attempt);
     if (attempt_) attempt_->retire(staying_);
     end_if_retired();
@@ -316,6 +318,7 @@ class Worker {
   void on_deploy(const wire::Deploy& deploy) {
     set_up(deploy);
     deployed_ = true;
+    options_.expect_exit(WorkerExit::Abortive);  // a predecessor in this process has retired
     restore();
   }
 

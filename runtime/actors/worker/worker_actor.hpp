@@ -24,6 +24,7 @@
 #include <weir/actors/actor_network.hpp>
 #include <weir/actors/attempt.hpp>
 #include <weir/actors/hang_guard.hpp>
+#include <weir/actors/worker_exit.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/dataflow/memory_limit.hpp>
 #include <weir/graph/plan.hpp>
@@ -48,6 +49,8 @@ struct WorkerOptions {
   std::function<std::string(const wire::Assign&)> series = [](const wire::Assign&) { return std::string(); };
   /// Called once: nothing is left to do, since the daemon is gone.
   std::function<void()> ended;
+  /// Says how the process should end if it is killed from now on.
+  std::function<void(WorkerExit)> expect_exit = [](WorkerExit) {};
   JsonOfBatch json = nullptr;
   caf::actor door;  // of the process: worker_door.hpp
 

@@ -35,6 +35,7 @@ Result<void> run_worker(WorkerRuntimeOptions options) {
   worker.hung = std::move(options.hung);
   worker.load = std::move(options.load);
   if (options.series) worker.series = std::move(options.series);
+  worker.expect_exit = std::move(options.expect_exit);
   worker.json = options.json;
   // CAF 0.17 dereferences a null pointer when it spawns a function without arguments.
   worker.door = system.spawn([](caf::event_based_actor* self, int /*unused*/) { return worker_door(self); }, 0);

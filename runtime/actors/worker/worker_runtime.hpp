@@ -8,6 +8,7 @@
 
 #include <weir/actors/actor_process_options.hpp>
 #include <weir/actors/hang_guard.hpp>
+#include <weir/actors/worker_exit.hpp>
 #include <weir/base/result.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/wire/control.hpp>
@@ -25,6 +26,7 @@ struct WorkerRuntimeOptions {
   std::function<Result<std::shared_ptr<const Plan>>(const wire::Assign&)> load;
   JsonOfBatch json = nullptr;
   std::function<std::string(const wire::Assign&)> series = {};  // as WorkerOptions has it
+  std::function<void(WorkerExit)> expect_exit = [](WorkerExit) {};  // likewise
 };
 
 /// Runs tasks for the daemon until that goes away. Usually it ends this process before. An Error when it cannot be reached.

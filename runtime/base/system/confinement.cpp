@@ -41,7 +41,7 @@ constexpr std::array kPublicSystemFiles{
     "/dev/urandom", "/proc/cpuinfo", "/proc/self/statm", "/sys/devices/system/cpu"};
 // clang-format on
 constexpr std::array<std::string_view, 3> kPublicFileVariables{"TZDIR", "SSL_CERT_FILE", "SSL_CERT_DIR"};
-constexpr std::array<std::string_view, 6> kPublicVariables{"HOME", "PATH", "VIRTUAL_ENV", "TMPDIR", "TZ", "LANG"};
+constexpr std::array<std::string_view, 7> kPublicVariables{"HOME", "PATH", "VIRTUAL_ENV", "TMPDIR", "TZ", "LANG", "LD_PRELOAD"};
 
 class LandlockRules {
  public:

@@ -8,12 +8,15 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/machine_secret.hpp>
+#include <weir/node/worker_environment.hpp>
 
 namespace weir {
 
 Result<std::unique_ptr<MachineServices>> MachineServices::open(MachineServicesOptions options) {
   auto bundles = BundleStore::open(options.data / "bundles");
   if (!bundles) return bundles.error();
+  if (std::error_code ignored; !std::filesystem::exists(socket_guard_file(), ignored))
+    options.log->warn("killed workers will not discard their unsent data, because {} is missing", socket_guard_file().string());
   return std::unique_ptr<MachineServices>(new MachineServices(std::move(options), std::move(bundles).or_throw()));
 }
 

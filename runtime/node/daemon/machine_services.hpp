@@ -36,6 +36,7 @@ class MachineServices final : public NodeServices {
   void start_worker(JobId job, std::uint64_t attempt, const std::string& name) override;
   void start_confined_worker(JobId job, std::uint64_t attempt, const ConfinedWorker& worker) override;
   void kill_worker(JobId job, std::uint64_t attempt, const std::string& why) override;
+  void set_worker_lease(std::optional<ProcessingTime> deadline) override { workers_.set_lease(deadline); }
   bool has_bundle(const std::string& sha256) override { return bundles_.has(sha256); }
   Result<std::filesystem::path> bundle_file(const std::string& sha256) override { return bundles_.path(sha256); }
   Result<std::string> read_bundle(const std::string& sha256, std::uint64_t offset, std::size_t bytes) override {

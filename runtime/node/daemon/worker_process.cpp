@@ -23,6 +23,7 @@
 #include <weir/node/branches.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_plan.hpp>
+#include <weir/node/worker_fence.hpp>
 
 namespace weir {
 namespace {
@@ -134,11 +135,13 @@ int run_worker_process(const WorkerProcessOptions& options) {
                        {what, " has not returned for ", std::to_string(limit.count()), " ms: it is looping or blocked"});
     ::pthread_kill(thread, SIGABRT);  // whose backtrace is the one to see
   };
+  const WorkerFence fence;
+  const auto expect_exit = [&](WorkerExit exit) { fence.expect(exit); };
   Loader loader(options.scripts);
   const auto load = [&](const wire::Assign& assign) { return loader.load(assign); };
   const auto series = [&](const wire::Assign& assign) { return loader.series(assign); };
-  const auto ran =
-      run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch, series});
+  const auto ran = run_worker(
+      {options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch, series, expect_exit});
   if (ran) return 0;
   print_final_record(ran.error().details->code, {ran.error().message});
   return 1;

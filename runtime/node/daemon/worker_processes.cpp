@@ -18,9 +18,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/descriptor.hpp>
+#include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/coordination/worker_errors.hpp>
 #include <weir/node/child_process.hpp>
+#include <weir/node/shared_lease.hpp>
+#include <weir/node/worker_environment.hpp>
 
 namespace weir {
 namespace {
@@ -42,6 +47,13 @@ bool is_crash(int status) {
   if (!WIFSIGNALED(status)) return false;
   const int signal = WTERMSIG(status);
   return signal == SIGSEGV || signal == SIGBUS || signal == SIGABRT || signal == SIGFPE || signal == SIGILL;
+}
+
+/// For execve(). The result points into `words`.
+std::vector<char*> exec_list(const std::vector<std::string>& words) {
+  auto list = mapped(words, [](const std::string& word) { return const_cast<char*>(word.c_str()); });
+  list.push_back(nullptr);
+  return list;
 }
 
 }  // namespace
@@ -89,6 +101,15 @@ class WorkerProcesses::Thread {
     }
   }
 
+  /// Runs on the caller's thread, because this object's thread may be waiting for a disk.
+  void set_lease(SharedLease::Deadline deadline) {
+    const std::lock_guard lock(mutex_);
+    deadline_ = deadline;
+    for (const auto& held : leases_) {
+      if (const auto lease = held.lock()) lease->set(deadline);
+    }
+  }
+
  private:
   struct Running {
     JobId job = 0;
@@ -100,6 +121,7 @@ class WorkerProcesses::Thread {
     std::filesystem::path log_file;
     std::size_t log_bytes = 0;
     WorkerOutput lines;
+    std::shared_ptr<SharedLease> lease;  // also owned by a call of set_lease()
     bool told_to_end = false;
     std::string why = {};  // it was, first
   };
@@ -149,6 +171,15 @@ class WorkerProcesses::Thread {
     }
   }
 
+  std::shared_ptr<SharedLease> new_lease() {
+    auto lease = std::make_shared<SharedLease>();
+    const std::lock_guard lock(mutex_);
+    lease->set(deadline_);
+    std::erase_if(leases_, [](const auto& held) { return held.expired(); });
+    leases_.push_back(lease);
+    return lease;
+  }
+
   std::string launch(Running& worker, const std::vector<std::string>& command) {
     std::error_code error;
     std::filesystem::create_directories(options_.logs, error);
@@ -161,12 +192,22 @@ class WorkerProcesses::Thread {
     const Descriptor input(pipe[1]);
     ::fcntl(worker.output.get(), F_SETFL, O_NONBLOCK);
 
-    auto arguments = mapped(command, [](const std::string& word) { return const_cast<char*>(word.c_str()); });
-    arguments.push_back(nullptr);
+    try {
+      worker.lease = new_lease();
+    } catch (const Failure&) {
+      return current_exception_text();
+    }
+    const std::vector<std::string> variables = worker_environment(worker.lease->descriptor(), socket_guard_.get());
+    const std::vector<char*> environment = exec_list(variables);
+    const std::vector<char*> arguments = exec_list(command);
     const pid_t daemon = ::getpid();
     worker.process = ::fork();
     if (worker.process < 0) return std::strerror(errno);
-    if (worker.process == 0) become_program(arguments.data(), {daemon, input.get(), options_.memory_bytes});
+    ::setpgid(worker.process, 0);  // in both processes, since either may run first
+    if (worker.process == 0) {
+      ::fcntl(worker.lease->descriptor(), F_SETFD, 0);
+      become_program(arguments.data(), {daemon, input.get(), options_.memory_bytes, environment.data()});
+    }
     worker.end = Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, worker.process, 0)));
     if (worker.end.valid()) return "";
     const std::string why = std::strerror(errno);
@@ -225,12 +266,27 @@ class WorkerProcesses::Thread {
     using Cause = WorkerEnd::Cause;
     append_to_log(worker, worker.lines.finish());
     const WorkerLogRecord& last = worker.lines.final_record();
-    const bool as_told = worker.told_to_end && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-    const bool for_a_reason = as_told && !worker.why.empty();
-    const std::string how = for_a_reason ? "killed by its node: " + worker.why : describe(status) + (last.is_final ? ": " + last.text : "");
-    if (!as_told || for_a_reason) note_end(worker, how);
-    options_.ended({worker.job, worker.attempt, how, worker.lines.last_lines(), is_crash(status) ? Cause::Itself : Cause::Outside,
-                    ErrorCode{last.code}});
+    WorkerEnd end{worker.job,
+                  worker.attempt,
+                  describe(status) + (last.is_final ? ": " + last.text : ""),
+                  worker.lines.last_lines(),
+                  is_crash(status) ? Cause::Itself : Cause::Outside,
+                  ErrorCode{last.code}};
+    const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+    const bool is_routine = was_killed && worker.told_to_end && worker.why.empty();
+    if (was_killed && !is_routine) end = with_cause_of_kill(std::move(end), worker);
+    if (!is_routine) note_end(worker, end.how);
+    options_.ended(std::move(end));
+  }
+
+  WorkerEnd with_cause_of_kill(WorkerEnd end, const Running& worker) const {
+    if (worker.lease->has_expired(steady_now())) {
+      end.how = "its lease expired: its node had no contact with a leader, or was paused";
+      end.details = error_codes::kLeaseExpired;
+    } else if (worker.told_to_end) {
+      end.how = "killed by its node: " + worker.why;
+    }
+    return end;
   }
 
   /// Not more than a piece, since others write too.
@@ -252,8 +308,11 @@ class WorkerProcesses::Thread {
 
   WorkerProcessesOptions options_;
   Descriptor wake_;
+  Descriptor socket_guard_{::open(socket_guard_file().c_str(), O_RDONLY | O_CLOEXEC)};
   std::mutex joining_;  // guards the thread's end
-  std::mutex mutex_;    // guards tasks_
+  std::mutex mutex_;    // guards the next three
+  SharedLease::Deadline deadline_;
+  std::vector<std::weak_ptr<SharedLease>> leases_;
   std::vector<std::function<void()>> tasks_;
   bool stopping_ = false;  // of the thread
   std::list<Running> running_;  // of the thread
@@ -268,6 +327,8 @@ void WorkerProcesses::start(JobId job, std::uint64_t attempt, std::vector<std::s
     thread->start(job, attempt, command, wrote);
   });
 }
+
+void WorkerProcesses::set_lease(std::optional<ProcessingTime> deadline) { thread_->set_lease(deadline); }
 
 void WorkerProcesses::stop() { thread_->stop(); }
 

@@ -39,6 +39,8 @@ class WorkerProcesses {
   /// Runs a program. Its end is told also when it cannot be started. `wrote` gets each line of its output, on a thread of this object.
   using Wrote = WorkerOutput::Listener;
   void start(JobId job, std::uint64_t attempt, std::vector<std::string> command, Wrote wrote = nullptr);
+  /// Sets when all current and future workers are killed; see worker_fence.hpp. Absent: never.
+  void set_lease(std::optional<ProcessingTime> deadline);
   /// Ends all of them, for good; their ends have been told when this returns. May be called again.
   void stop();
   /// SIGKILL. No error when there is none. Where `why` is given it is how the worker ended, unless it ended by itself before.

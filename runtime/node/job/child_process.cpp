@@ -20,7 +20,7 @@ void become_program(char* const* words, const ChildOptions& options) {
   ::dup2(options.output, STDOUT_FILENO);
   ::dup2(options.output, STDERR_FILENO);
   ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
-  ::execv(words[0], words);
+  ::execve(words[0], words, options.environment != nullptr ? options.environment : environ);
   ::_exit(kNotStarted);
 }
 

@@ -12,6 +12,7 @@ struct ChildOptions {
   pid_t parent = 0;                // its process id, as of before the fork
   int output = -1;                 // a descriptor, for standard output and standard error
   std::uint64_t memory_bytes = 0;  // that it may have; 0: no limit
+  char* const* environment = nullptr;  // null: that of the parent
 };
 
 /// The exit status of a child that could not become the program, as shells have it.
