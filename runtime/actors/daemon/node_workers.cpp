@@ -43,7 +43,7 @@ void NodeWorkers::start(JobId job, std::uint64_t attempt, wire::StartWorker star
   if (!is_new) return;
   if (ahead) return launch(key, worker->second);
   end(job, 0, attempt - 1);
-  start_those_due(job);
+  start_those_due();
 }
 
 void NodeWorkers::launch(const Key& key, OneWorker& worker) {
@@ -83,10 +83,17 @@ void NodeWorkers::forget(const Key& key) {
   if (next) workers_.try_emplace(key, OneWorker{std::move(*next), nullptr});
 }
 
-void NodeWorkers::start_those_due(JobId job) {
-  const auto first = workers_.lower_bound({job, 0});
-  if (first == workers_.end() || first->first.first != job || first->second.started) return;
-  launch(first->first, first->second);
+void NodeWorkers::start_those_due() {
+  std::vector<ProcessingTime> loading;
+  for (const auto& [key, worker] : workers_) {
+    if (worker.started && !worker.loaded) loading.push_back(*worker.started);
+  }
+  std::size_t room = throttle_.room(loading, lease_, steady_now());
+  for (auto first = workers_.begin(); first != workers_.end() && room > 0; first = workers_.lower_bound({first->first.first + 1, 0})) {
+    if (first->second.started) continue;
+    launch(first->first, first->second);
+    --room;
+  }
 }
 
 bool NodeWorkers::kill(const message::Packet& packet, std::uint64_t first) {
@@ -104,7 +111,9 @@ void NodeWorkers::end(JobId job, std::uint64_t first, std::uint64_t up_to) {
 }
 
 void NodeWorkers::extend_lease(std::optional<ProcessingTime> deadline) {
-  if (std::exchange(lease_, deadline) != deadline) services_.set_worker_lease(deadline);
+  if (std::exchange(lease_, deadline) == deadline) return;
+  services_.set_worker_lease(deadline);
+  start_those_due();
 }
 
 void NodeWorkers::tick(ProcessingTime now) {
@@ -120,6 +129,7 @@ void NodeWorkers::tick(ProcessingTime now) {
     services_.kill_worker(key.first, worker.process,
                           "it did not start within " + to_text(kHelloWithin) + "; is --worker-memory enough for it?");
   }
+  start_those_due();
 }
 
 void NodeWorkers::end_ahead() {
@@ -164,6 +174,10 @@ bool NodeWorkers::hear(const message::Packet& packet, const caf::node_id& proces
   const auto found = workers_.find({packet.job, packet.attempt});
   if (found == workers_.end() || !found->second.handle || found->second.handle.node() != process) return false;
   found->second.heard = steady_now();
+  if (packet.kind == name_of<wire::WorkerUp>() || packet.kind == name_of<wire::WorkerFailed>()) {
+    found->second.loaded = true;
+    start_those_due();
+  }
   return true;
 }
 
@@ -193,7 +207,7 @@ void NodeWorkers::on_retired(const message::Packet& packet) {
   node_->demonitor(worker.handle);
   node_->send_exit(worker.handle, caf::exit_reason::kill);
   forget(key);
-  start_those_due(key.first);
+  start_those_due();
 }
 
 std::vector<message::Packet> NodeWorkers::on_ended(const WorkerEnd& end) {
@@ -203,7 +217,7 @@ std::vector<message::Packet> NodeWorkers::on_ended(const WorkerEnd& end) {
   }
   for (const auto& [attempt, was_told] : expected) forget({end.job, attempt});
   if (expected.empty()) expected[end.attempt] = false;  // it could not be started
-  start_those_due(end.job);
+  start_those_due();
   const EventTime at{SystemClock().now().ms / kSecond * kSecond};
   std::vector<message::Packet> packets;
   for (const auto& [attempt, was_told] : expected) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <thread>
 
 #include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
@@ -17,6 +18,7 @@
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/time.hpp>
 #include <weir/coordination/cluster_node.hpp>
+#include <weir/coordination/worker_starts.hpp>
 #include <weir/wire/control.hpp>
 
 namespace weir {
@@ -69,6 +71,7 @@ class NodeWorkers {
     std::optional<wire::StartWorker> next = {};  // in the place of one that a leader before this one had started ahead
     std::uint64_t process = 0;
     std::optional<ProcessingTime> retired = {};  // as the last one of its process
+    bool loaded = false;                         // it has loaded its job, or has failed to
   };
 
   void end(JobId job, std::uint64_t first, std::uint64_t up_to);
@@ -77,7 +80,8 @@ class NodeWorkers {
   bool shares_process(const Key& key) const;
   void stop(const Key& key, OneWorker& worker);
   void forget(const Key& key);
-  void start_those_due(JobId job);
+  /// Starts the first worker of each job, oldest job first, as far as the throttle allows. Workers of live changes bypass it.
+  void start_those_due();
 
   caf::event_based_actor* node_;
   NodeServices& services_;
@@ -86,6 +90,7 @@ class NodeWorkers {
   std::filesystem::path jobs_;
   std::map<Key, OneWorker> workers_;
   std::optional<ProcessingTime> lease_;
+  StartThrottle throttle_{std::thread::hardware_concurrency()};
 };
 
 }  // namespace weir

@@ -14,6 +14,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,6 +24,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/coordination/worker_errors.hpp>
+#include <weir/coordination/worker_starts.hpp>
 #include <weir/node/child_process.hpp>
 #include <weir/node/shared_lease.hpp>
 #include <weir/node/worker_environment.hpp>
@@ -91,6 +93,7 @@ class WorkerProcesses::Thread {
       return options_.ended({.job = job, .attempt = attempt, .how = how});
     }
     running_.push_back(std::move(worker));
+    lower_priorities();
   }
 
   void kill(JobId job, std::uint64_t attempt, const std::string& why) {
@@ -168,6 +171,17 @@ class WorkerProcesses::Thread {
       const std::filesystem::path outdated = log_file(job, *attempts.begin());
       if (std::ranges::count(running_, outdated, &Running::log_file) > 0) continue;
       for (const auto& file : {outdated, old(outdated), end_file(outdated)}) std::filesystem::remove(file, error);
+    }
+  }
+
+  /// Workers stay in the daemon's session and cgroup, because nice values count only within one scheduling group. Raising a priority needs
+  /// privileges, so all workers keep the same value until none is left.
+  void lower_priorities() {
+    const int before = running_.size() == 1 ? 0 : niceness_;
+    niceness_ = std::max(before, worker_niceness(running_.size(), std::thread::hardware_concurrency()));
+    const int value = ::getpriority(PRIO_PROCESS, 0) + niceness_;
+    for (const Running& worker : running_) {
+      if (niceness_ != before || &worker == &running_.back()) ::setpriority(PRIO_PGRP, static_cast<id_t>(worker.process), value);
     }
   }
 
@@ -316,6 +330,7 @@ class WorkerProcesses::Thread {
   std::vector<std::function<void()>> tasks_;
   bool stopping_ = false;  // of the thread
   std::list<Running> running_;  // of the thread
+  int niceness_ = 0;            // of the thread
   std::thread thread_;
 };
 
