@@ -8,6 +8,7 @@
 #include <weir/base/error_codes.hpp>
 #include <weir/coordination/job_picture.hpp>
 #include <weir/coordination/phrases.hpp>
+#include <weir/coordination/worker_errors.hpp>
 
 namespace weir::diagnosis {
 namespace {
@@ -44,6 +45,10 @@ void name_root_cause(Finding& finding, const Error& failure, const std::string& 
     finding.advice =
         "The job's log has the call's backtrace. Move a slow call into async or async_blocking, or raise --worker-hang-timeout.";
   } else {
+    if (failure.is(error_codes::kWorkerKilled))
+      finding.advice =
+          "Another program has killed the worker, possibly for its memory use. Check the system log, and set --worker-memory. By default, "
+          "the job fails after ten kills without a checkpoint in between.";
     return;
   }
   finding.facts.push_back(phrase::line(failure.message));
@@ -77,7 +82,8 @@ std::optional<Finding> restarts_of(const JobObservation& job, const JobPast& pas
                                               phrase::rough_time(seconds_of(job.now_ms - restarts.front()->at_ms));
   const bool recovered = job.status == "running" && (job.checkpoints.completed_ms.value_or(0) > last.at_ms || age_ms > kNoticeLossMs);
   Finding finding{Cause::Restarts, recovered ? Level::Warning : Level::Stuck, effect + ": " + phrase::line(last.text),
-                  "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time."};
+                  "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time. Lost nodes "
+                  "and connections do not count."};
   const Error failure{last.text, last.details.value_or(ErrorDetails())};
   finding.place = place_of_failure(job, failure);
   finding.quoted.in_sentence = last.text;

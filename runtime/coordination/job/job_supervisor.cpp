@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include <weir/coordination/worker_errors.hpp>
+
 namespace weir {
 
 JobSupervisor::JobSupervisor(JobShape shape, SupervisorOptions options, std::string weir_version)
@@ -279,7 +281,9 @@ void JobSupervisor::gone(ProcessingTime now) {
     effects_.push_back(effect::Restarting{Duration(0)});
     return begin_attempt();
   }
-  const RestartPolicy::Decision decision = failed_by_ == FailedBy::Task ? policy_.failed(failure_, now) : policy_.lost();
+  const RestartPolicy::Decision decision = failed_by_ == FailedBy::Task                      ? policy_.failed(failure_, now)
+                                           : failure_.details.is(error_codes::kWorkerKilled) ? policy_.killed()
+                                                                                             : policy_.lost();
   if (!decision.restart) return end({JobOutcome::State::Failed, what + how_often(decision), restored_from_, 0, failure_.details});
   phase_ = Phase::Waiting;
   journal_->restarted({.attempt = attempt_, .failed_at = failed_at_, .why = what, .details = failure_.details});

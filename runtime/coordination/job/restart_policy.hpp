@@ -6,7 +6,8 @@
 //   what is permanent      one try
 //   any failures           `in_vain` of them with no new checkpoint in between, whatever they say
 //
-// A process that was killed or a machine that went away says nothing about the job, which is restarted as often as that happens.
+// A killed worker counts only towards `in_vain`.
+// A machine that went away says nothing about the job, which is restarted as often as that happens.
 #pragma once
 
 #include <algorithm>
@@ -74,6 +75,9 @@ class RestartPolicy {
 
   /// Something outside the job ended a part of it.
   Decision lost() { return {true, next_delay(), 1, in_vain_}; }
+
+  /// A worker was killed. The job may be the cause, for example by its memory use.
+  Decision killed() { return decide(true, 0); }
 
   /// A checkpoint completed.
   void progressed() {

@@ -21,11 +21,13 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/descriptor.hpp>
+#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/coordination/worker_errors.hpp>
 #include <weir/coordination/worker_starts.hpp>
 #include <weir/node/child_process.hpp>
+#include <weir/node/oom_kills.hpp>
 #include <weir/node/shared_lease.hpp>
 #include <weir/node/worker_environment.hpp>
 
@@ -220,6 +222,7 @@ class WorkerProcesses::Thread {
     ::setpgid(worker.process, 0);  // in both processes, since either may run first
     if (worker.process == 0) {
       ::fcntl(worker.lease->descriptor(), F_SETFD, 0);
+      prefer_for_oom_kill();
       become_program(arguments.data(), {daemon, input.get(), options_.memory_bytes, environment.data()});
     }
     worker.end = Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, worker.process, 0)));
@@ -235,6 +238,7 @@ class WorkerProcesses::Thread {
       run_tasks();
       if (stopping_) break;
       wait();
+      oom_kills_.sample(steady_now());
     }
     for (Running& worker : running_) {
       tell_to_end(worker);
@@ -258,7 +262,7 @@ class WorkerProcesses::Thread {
       watched.push_back({worker.end.get(), POLLIN, 0});
       watched.push_back({worker.output.get(), POLLIN, 0});
     }
-    if (::poll(watched.data(), watched.size(), -1) < 0) return;  // interrupted
+    if (::poll(watched.data(), watched.size(), static_cast<int>(OomKills::kSampleInterval.count())) < 0) return;  // interrupted
     if (eventfd_t wakes = 0; watched[0].revents != 0) ::eventfd_read(wake_.get(), &wakes);
     std::size_t at = 1;
     for (auto worker = running_.begin(); worker != running_.end(); at += 2) {
@@ -297,8 +301,14 @@ class WorkerProcesses::Thread {
     if (worker.lease->has_expired(steady_now())) {
       end.how = "its lease expired: its node had no contact with a leader, or was paused";
       end.details = error_codes::kLeaseExpired;
+    } else if (oom_kills_.happened_recently()) {  // its node may have lost the connection first
+      end.how += ": the machine or the node's cgroup ran out of memory";
+      end.cause = WorkerEnd::Cause::Itself;
+      end.details = error_codes::kOutOfMemory;
     } else if (worker.told_to_end) {
       end.how = "killed by its node: " + worker.why;
+    } else {
+      end.details = error_codes::kWorkerKilled;
     }
     return end;
   }
@@ -331,6 +341,7 @@ class WorkerProcesses::Thread {
   bool stopping_ = false;  // of the thread
   std::list<Running> running_;  // of the thread
   int niceness_ = 0;            // of the thread
+  OomKills oom_kills_;          // of the thread
   std::thread thread_;
 };
 
