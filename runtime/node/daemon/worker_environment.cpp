@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <weir/base/installation.hpp>
-#include <weir/node/shared_lease.hpp>
 
 namespace weir {
 namespace {
@@ -27,14 +26,14 @@ std::string preloadable_path(int socket_guard) {
 
 std::filesystem::path socket_guard_file() { return module_path("socket_guard.so"); }
 
-std::vector<std::string> worker_environment(int lease, int socket_guard) {
+std::vector<std::string> worker_environment(const std::map<std::string, std::string>& variables, int socket_guard) {
   std::vector<std::string> entries;
   for (char** entry = environ; *entry != nullptr; ++entry) entries.emplace_back(*entry);
   const auto set = [&](const std::string& name, const std::string& value) {
     std::erase_if(entries, [&](const std::string& entry) { return entry.starts_with(name + "="); });
     entries.push_back(name + "=" + value);
   };
-  set(kLeaseVariable, std::to_string(lease));
+  for (const auto& [name, value] : variables) set(name, value);
   if (kCanPreload && socket_guard >= 0) {
     const char* const others = std::getenv("LD_PRELOAD");  // they come first, because the guard calls glibc directly
     set("LD_PRELOAD", (others != nullptr ? others + std::string(":") : "") + preloadable_path(socket_guard));

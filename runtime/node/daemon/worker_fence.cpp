@@ -9,7 +9,6 @@
 #include <thread>
 
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <sys/syscall.h>
 
 #include <weir/base/parse_whole.hpp>
@@ -20,8 +19,9 @@
 namespace weir {
 namespace {
 
-void check_fence_call(long result) {
-  if (result < 0) throw Failure(std::string("cannot enforce the worker's lease: ") + std::strerror(errno));
+Descriptor inherited_descriptor(const char* variable) {
+  const char* const number = std::getenv(variable);
+  return Descriptor(number != nullptr ? parse_whole<int>(number).value_or(-1) : -1);
 }
 
 /// Makes the system calls directly, because libraries that shift the wall clock also shift the times of all timers.
@@ -30,7 +30,8 @@ void kill_at_lease_deadline(std::unique_ptr<SharedLease> lease) {
   event.sigev_notify = SIGEV_SIGNAL;
   event.sigev_signo = SIGKILL;
   int timer = 0;
-  check_fence_call(::syscall(SYS_timer_create, CLOCK_BOOTTIME, &event, &timer));
+  if (::syscall(SYS_timer_create, CLOCK_BOOTTIME, &event, &timer) != 0)
+    throw Failure(std::string("cannot enforce the worker's lease: ") + std::strerror(errno));
   const auto arm = [timer](SharedLease::Deadline deadline) {
     itimerspec time{};
     if (deadline) time.it_value = {deadline->ms / 1000, deadline->ms % 1000 * 1'000'000};
@@ -45,23 +46,16 @@ void kill_at_lease_deadline(std::unique_ptr<SharedLease> lease) {
 
 }  // namespace
 
-WorkerFence::WorkerFence() {
-  const char* const descriptor = std::getenv(kLeaseVariable);
-  if (descriptor == nullptr) return;
-  kill_at_lease_deadline(std::make_unique<SharedLease>(Descriptor(parse_whole<int>(descriptor).value_or(-1))));
-  std::array<int, 2> ends{};
-  check_fence_call(::pipe2(ends.data(), O_CLOEXEC));
-  pipe_ = {Descriptor(ends[0]), Descriptor(ends[1])};
-  for (const int end : ends) {
-    ::fcntl(end, F_SETSIG, SIGKILL);
-    ::fcntl(end, F_SETOWN, -::getpid());
-  }
+WorkerFence::WorkerFence()
+    : children_{inherited_descriptor(GroupKillPipe::kReadVariable), inherited_descriptor(GroupKillPipe::kWriteVariable)} {
+  if (Descriptor lease = inherited_descriptor(kLeaseVariable); lease.valid())
+    kill_at_lease_deadline(std::make_unique<SharedLease>(std::move(lease)));
   expect(WorkerExit::Abortive);
 }
 
 void WorkerFence::expect(WorkerExit exit) const {
   const bool aborts = exit == WorkerExit::Abortive;
-  for (const Descriptor& end : pipe_) ::fcntl(end.get(), F_SETFL, aborts ? O_ASYNC : 0);
+  aborts ? children_.arm() : children_.disarm();
   static const auto discard = reinterpret_cast<void (*)(bool)>(::dlsym(RTLD_DEFAULT, "weir_discard_unsent_data"));
   if (discard != nullptr) discard(aborts);
 }

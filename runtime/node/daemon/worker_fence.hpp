@@ -2,16 +2,14 @@
 // while the daemon or the worker is frozen, and while tasks are stuck in calls:
 //
 //   1. A timer on CLOCK_BOOTTIME sends SIGKILL at the lease deadline. A thread moves the timer when the daemon renews the lease.
-//   2. The worker's death, from any cause, kills its process group, which includes its Python and Java processes.
+//   2. The worker's death kills its Python and Java processes (worker_children.hpp).
 //   3. The connections of these processes are reset, which discards their unsent data (socket_guard/main.cpp).
 //
 // A resource, of which a process has one; any thread.
 #pragma once
 
-#include <array>
-
 #include <weir/actors/worker_exit.hpp>
-#include <weir/base/descriptor.hpp>
+#include <weir/node/worker_children.hpp>
 
 namespace weir {
 
@@ -28,7 +26,7 @@ class WorkerFence {
   void expect(WorkerExit exit) const;
 
  private:
-  std::array<Descriptor, 2> pipe_{Descriptor(), Descriptor()};  // whichever end is closed first, the other one signals the process group
+  GroupKillPipe children_;
 };
 
 }  // namespace weir

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 #include <cstring>
 #include <fstream>
 #include <list>
 #include <mutex>
-#include <set>
 #include <thread>
 
 #include <fcntl.h>
@@ -23,19 +23,22 @@
 #include <weir/base/descriptor.hpp>
 #include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/coordination/worker_errors.hpp>
 #include <weir/coordination/worker_starts.hpp>
 #include <weir/node/child_process.hpp>
 #include <weir/node/oom_kills.hpp>
 #include <weir/node/shared_lease.hpp>
+#include <weir/node/worker_children.hpp>
 #include <weir/node/worker_environment.hpp>
+#include <weir/node/worker_log_files.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kLogBytes = 16 << 20;  // after which a log begins anew
-constexpr std::uint64_t kKeptLogs = 10;      // attempts at a job
+constexpr Duration kExitWithin{4000};  // after SIGKILL
+constexpr int kWatchEveryMs = 1000;
 constexpr int kPiecesAtOnce = 16;            // of a worker's output
 
 std::string describe(int status) {
@@ -51,6 +54,19 @@ bool is_crash(int status) {
   if (!WIFSIGNALED(status)) return false;
   const int signal = WTERMSIG(status);
   return signal == SIGSEGV || signal == SIGBUS || signal == SIGABRT || signal == SIGFPE || signal == SIGILL;
+}
+
+/// Whether a thread of the process is in uninterruptible sleep, as on a hung disk.
+bool is_blocked_in_kernel(pid_t process) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator task("/proc/" + std::to_string(process) + "/task", error), last; task != last;
+       task.increment(error)) {
+    std::string fields;
+    std::getline(std::ifstream(task->path() / "stat"), fields);
+    const std::size_t state = fields.rfind(')') + 2;
+    if (state < fields.size() && fields[state] == 'D') return true;
+  }
+  return false;
 }
 
 /// For execve(). The result points into `words`.
@@ -91,7 +107,7 @@ class WorkerProcesses::Thread {
     const std::string error = launch(worker, command);
     if (!error.empty()) {
       const std::string how = "it could not be started: " + error;
-      note_end(worker, how);
+      logs_.close({job, attempt}, how);
       return options_.ended({.job = job, .attempt = attempt, .how = how});
     }
     running_.push_back(std::move(worker));
@@ -122,22 +138,24 @@ class WorkerProcesses::Thread {
     pid_t process = -1;
     Descriptor end;     // readable once the process has ended
     Descriptor output;
-    Descriptor log;
-    std::filesystem::path log_file;
-    std::size_t log_bytes = 0;
+    GroupKillPipe children;
     WorkerOutput lines;
     std::shared_ptr<SharedLease> lease;  // also owned by a call of set_lease()
-    bool told_to_end = false;
+    std::optional<ProcessingTime> told_to_end = {};
     std::string why = {};  // it was, first
   };
 
-  std::filesystem::path log_file(JobId job, std::uint64_t attempt) const {
-    return options_.logs / (std::to_string(job) + "-" + std::to_string(attempt) + ".log");
+  /// Identifies this node among those that share a temporary directory, also after a restart.
+  std::string node_tag() const {
+    std::array<char, HOST_NAME_MAX + 1> host{};
+    ::gethostname(host.data(), HOST_NAME_MAX);
+    std::error_code ignored;
+    return std::to_string(
+               static_cast<std::uint32_t>(hash_bytes(host.data() + std::filesystem::absolute(options_.logs, ignored).string()))) +
+           "-";
   }
-  static std::filesystem::path old(const std::filesystem::path& log) { return log.string() + ".old"; }
-  static std::filesystem::path end_file(std::filesystem::path log) { return log.replace_extension(".end"); }
-  static void note_end(const Running& worker, const std::string& how) {
-    std::ofstream(end_file(worker.log_file)) << how.substr(0, how.find('\n')) << '\n';  // where the disk is full, nothing
+  std::string tag_of(const Running& worker) const {
+    return node_tag() + std::to_string(worker.job) + "-" + std::to_string(worker.attempt) + "-";
   }
   /// Of a process that ends, others see the connections break a moment before it is gone.
   static bool ends_by_itself(const Running& worker) {
@@ -147,33 +165,12 @@ class WorkerProcesses::Thread {
     return end.revents != 0;
   }
   static void tell_to_end(Running& worker, const std::string& why = "") {
-    if (!std::exchange(worker.told_to_end, true)) worker.why = why;
+    if (!worker.told_to_end) {
+      worker.told_to_end = steady_now();
+      worker.why = why;
+      if (why.empty()) worker.children.disarm();  // they call close() on the user's functions, and exit
+    }
     ::kill(worker.process, SIGKILL);
-  }
-  static Descriptor open_log(const std::filesystem::path& file) {
-    return Descriptor(::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
-  }
-  static void begin_log_anew(Running& worker) {
-    std::error_code ignored;  // it then goes on growing
-    std::filesystem::rename(worker.log_file, old(worker.log_file), ignored);
-    worker.log = open_log(worker.log_file);
-    worker.log_bytes = 0;
-  }
-
-  /// Not every attempt has a process, and one may live through many.
-  void remove_old_logs(JobId job) const {
-    const std::string prefix = std::to_string(job) + "-";
-    std::set<std::uint64_t> attempts;
-    std::error_code error;
-    for (std::filesystem::directory_iterator file(options_.logs, error), last; file != last; file.increment(error)) {
-      const std::string name = file->path().filename();
-      if (name.starts_with(prefix)) attempts.insert(std::strtoull(name.c_str() + prefix.size(), nullptr, 10));
-    }
-    for (; attempts.size() > kKeptLogs; attempts.erase(attempts.begin())) {
-      const std::filesystem::path outdated = log_file(job, *attempts.begin());
-      if (std::ranges::count(running_, outdated, &Running::log_file) > 0) continue;
-      for (const auto& file : {outdated, old(outdated), end_file(outdated)}) std::filesystem::remove(file, error);
-    }
   }
 
   /// Workers stay in the daemon's session and cgroup, because nice values count only within one scheduling group. Raising a priority needs
@@ -197,11 +194,7 @@ class WorkerProcesses::Thread {
   }
 
   std::string launch(Running& worker, const std::vector<std::string>& command) {
-    std::error_code error;
-    std::filesystem::create_directories(options_.logs, error);
-    worker.log_file = log_file(worker.job, worker.attempt);
-    worker.log = open_log(worker.log_file);
-    remove_old_logs(worker.job);
+    logs_.open({worker.job, worker.attempt});
     std::array<int, 2> pipe{};
     if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return std::strerror(errno);
     worker.output = Descriptor(pipe[0]);
@@ -210,10 +203,17 @@ class WorkerProcesses::Thread {
 
     try {
       worker.lease = new_lease();
+      worker.children = GroupKillPipe::open();
     } catch (const Failure&) {
       return current_exception_text();
     }
-    const std::vector<std::string> variables = worker_environment(worker.lease->descriptor(), socket_guard_.get());
+    const Descriptor kill_pipe = std::move(worker.children.write_end);
+    const std::map<std::string, int> inherited{{kLeaseVariable, worker.lease->descriptor()},
+                                               {GroupKillPipe::kReadVariable, worker.children.read_end.get()},
+                                               {GroupKillPipe::kWriteVariable, kill_pipe.get()}};
+    std::map<std::string, std::string> own{{kWorkerTagVariable, tag_of(worker)}};
+    for (const auto& [name, descriptor] : inherited) own[name] = std::to_string(descriptor);
+    const std::vector<std::string> variables = worker_environment(own, socket_guard_.get());
     const std::vector<char*> environment = exec_list(variables);
     const std::vector<char*> arguments = exec_list(command);
     const pid_t daemon = ::getpid();
@@ -221,7 +221,7 @@ class WorkerProcesses::Thread {
     if (worker.process < 0) return std::strerror(errno);
     ::setpgid(worker.process, 0);  // in both processes, since either may run first
     if (worker.process == 0) {
-      ::fcntl(worker.lease->descriptor(), F_SETFD, 0);
+      for (const auto& [name, descriptor] : inherited) ::fcntl(descriptor, F_SETFD, 0);
       prefer_for_oom_kill();
       become_program(arguments.data(), {daemon, input.get(), options_.memory_bytes, environment.data()});
     }
@@ -234,15 +234,17 @@ class WorkerProcesses::Thread {
   }
 
   void run() {
+    remove_temporary_directories(node_tag());
     for (;;) {
       run_tasks();
       if (stopping_) break;
       wait();
+      std::erase_if(unreaped_, [](pid_t process) { return ::waitpid(process, nullptr, WNOHANG) != 0; });
       oom_kills_.sample(steady_now());
     }
     for (Running& worker : running_) {
       tell_to_end(worker);
-      end(worker);
+      end(worker, reap(worker));
     }
     running_.clear();
   }
@@ -262,27 +264,37 @@ class WorkerProcesses::Thread {
       watched.push_back({worker.end.get(), POLLIN, 0});
       watched.push_back({worker.output.get(), POLLIN, 0});
     }
-    if (::poll(watched.data(), watched.size(), static_cast<int>(OomKills::kSampleInterval.count())) < 0) return;  // interrupted
+    if (::poll(watched.data(), watched.size(), kWatchEveryMs) < 0) return;  // interrupted
     if (eventfd_t wakes = 0; watched[0].revents != 0) ::eventfd_read(wake_.get(), &wakes);
     std::size_t at = 1;
     for (auto worker = running_.begin(); worker != running_.end(); at += 2) {
       if (watched[at + 1].revents != 0) read_output(*worker);
-      if (watched[at].revents == 0) {
+      const bool has_exited = watched[at].revents != 0;
+      if (!has_exited && !is_stuck(*worker)) {
         ++worker;
         continue;
       }
       read_output(*worker);
-      end(*worker);
+      if (!has_exited) unreaped_.push_back(worker->process);
+      end(*worker, has_exited ? reap(*worker) : W_EXITCODE(0, SIGKILL));
       worker = running_.erase(worker);
     }
   }
 
-  /// Of a process that has ended, or is about to.
-  void end(Running& worker) {
+  /// Such a process runs no more code, so its job need not wait for it.
+  static bool is_stuck(const Running& worker) {
+    return worker.told_to_end && steady_now() - *worker.told_to_end >= kExitWithin && is_blocked_in_kernel(worker.process);
+  }
+
+  static int reap(const Running& worker) {
     int status = 0;
     ::waitpid(worker.process, &status, 0);
+    return status;
+  }
+
+  void end(Running& worker, int status) {
     using Cause = WorkerEnd::Cause;
-    append_to_log(worker, worker.lines.finish());
+    logs_.append({worker.job, worker.attempt}, worker.lines.finish());
     const WorkerLogRecord& last = worker.lines.final_record();
     WorkerEnd end{worker.job,
                   worker.attempt,
@@ -293,7 +305,8 @@ class WorkerProcesses::Thread {
     const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
     const bool is_routine = was_killed && worker.told_to_end && worker.why.empty();
     if (was_killed && !is_routine) end = with_cause_of_kill(std::move(end), worker);
-    if (!is_routine) note_end(worker, end.how);
+    logs_.close({worker.job, worker.attempt}, is_routine ? "" : end.how);
+    if (!is_routine) cleaner_.run([tag = tag_of(worker)] { remove_temporary_directories(tag); });
     options_.ended(std::move(end));
   }
 
@@ -314,23 +327,19 @@ class WorkerProcesses::Thread {
   }
 
   /// Not more than a piece, since others write too.
-  static void read_output(Running& worker) {
+  void read_output(Running& worker) {
     std::array<char, 4096> buffer{};
     for (int piece = 0; piece < kPiecesAtOnce; ++piece) {
       const ssize_t count = ::read(worker.output.get(), buffer.data(), buffer.size());
       if (count == 0) worker.output.reset();
       if (count <= 0) return;
-      append_to_log(worker, worker.lines.add({buffer.data(), static_cast<std::size_t>(count)}));
+      logs_.append({worker.job, worker.attempt}, worker.lines.add({buffer.data(), static_cast<std::size_t>(count)}));
     }
   }
 
-  static void append_to_log(Running& worker, const std::string& bytes) {
-    (void)!::write(worker.log.get(), bytes.data(), bytes.size());
-    worker.log_bytes += bytes.size();
-    if (worker.log_bytes >= kLogBytes) begin_log_anew(worker);
-  }
-
   WorkerProcessesOptions options_;
+  WorkerLogFiles logs_{options_.logs};
+  SerialThread cleaner_;
   Descriptor wake_;
   Descriptor socket_guard_{::open(socket_guard_file().c_str(), O_RDONLY | O_CLOEXEC)};
   std::mutex joining_;  // guards the thread's end
@@ -342,6 +351,7 @@ class WorkerProcesses::Thread {
   std::list<Running> running_;  // of the thread
   int niceness_ = 0;            // of the thread
   OomKills oom_kills_;          // of the thread
+  std::vector<pid_t> unreaped_;  // of the thread
   std::thread thread_;
 };
 

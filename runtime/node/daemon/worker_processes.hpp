@@ -2,10 +2,6 @@
 // that started it is gone: that is why one thread, which lives as long as this object, starts them all. What a worker prints
 // goes to a log file, and its last lines are kept to be shown when it dies.
 //
-//   DIR/<job>-<attempt>.log       of the last attempts at each job; a log that grows large begins anew, and the one
-//   DIR/<job>-<attempt>.log.old   before it is kept
-//   DIR/<job>-<attempt>.end       how the worker ended, in one line, unless it was told to without a reason
-//
 // A resource; any thread.
 #pragma once
 

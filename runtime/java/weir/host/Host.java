@@ -31,7 +31,7 @@ public final class Host {
       var answer = new MessageWriter();
       MessageReader setup = MessageReader.receive(requests.getChannel()).message();
       try {
-        directory = Files.createTempDirectory("weir-java-").toAbsolutePath();
+        directory = Files.createTempDirectory("weir-java-" + System.getenv().getOrDefault("WEIR_WORKER_TAG", "")).toAbsolutePath();
         listen(server.bind(UnixDomainSocketAddress.of(directory.resolve("socket"))), new UserClasses(setup, directory));
         answer.add("ok").add(directory.toString());
       } catch (IOException error) {

@@ -56,5 +56,5 @@ def main() -> None:
     os.dup2(2, 1)  # standard output has the job's results
     logging.basicConfig(level=logging.INFO)
     sys.meta_path.insert(0, FlinkModules())
-    with tempfile.TemporaryDirectory(prefix="weir-python-", ignore_cleanup_errors=True) as scratch:
+    with tempfile.TemporaryDirectory(prefix="weir-python-" + os.environ.get("WEIR_WORKER_TAG", ""), ignore_cleanup_errors=True) as scratch:
         host.main(lambda setup: _set_up(_message(setup), pathlib.Path(scratch).resolve()))

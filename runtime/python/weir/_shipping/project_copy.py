@@ -53,7 +53,7 @@ class _CopyFinder(importlib.abc.MetaPathFinder):
 
 def _extract(files: dict[str, bytes]) -> str:
     """Returns the directory, which is read-only, so that no output is written there and lost."""
-    folder = tempfile.TemporaryDirectory(prefix="weir-project-", ignore_cleanup_errors=True)
+    folder = tempfile.TemporaryDirectory(prefix="weir-project-" + os.environ.get("WEIR_WORKER_TAG", ""), ignore_cleanup_errors=True)
     atexit.register(folder.cleanup)
     for name, content in files.items():
         copy = Path(folder.name + os.path.abspath(name))
