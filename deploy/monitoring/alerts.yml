@@ -8,7 +8,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No Weir node serves metrics. The cluster is down, has no leader, or rejects the token.
+          summary: No Weir node serves the cluster's metrics. The cluster is down, has no leader, or rejects the token.
 
       - alert: WeirJobFailed
         expr: max without (instance) (weir_job_health{level="failed"})
@@ -73,3 +73,25 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node_name }} has a problem ({{ $labels.cause }})."
+
+      # Each node reports the following about itself, also without a leader.
+      - alert: WeirNodeWithoutLeader
+        expr: max without (instance) (weir_local_has_leader) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node_name }} reaches no leader; 'weir nodes --local' shows its view."
+
+      - alert: WeirRaftFailed
+        expr: max without (instance) (weir_local_raft_failed > 0 or weir_local_raft_pending_sync_seconds > 10)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node_name }} cannot write its Raft log."
+
+      - alert: WeirRaftSlow
+        expr: max without (instance) (rate(weir_local_raft_sync_seconds_total[5m]) / rate(weir_local_raft_syncs_total[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node_name }} takes {{ $value | humanizeDuration }} to sync its Raft log."

@@ -13,12 +13,60 @@
 #include <weir/cli/answer.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/text_table.hpp>
+#include <weir/node/node_status_types.hpp>
 
 namespace weir::cli {
 namespace {
 
+void print_own_view(const api::NodeStatus& own) {
+  const api::RaftStatus& raft = own.raft;
+  const auto time = [](std::int64_t ms) { return std::to_string(ms) + " ms"; };
+  std::cout << "This is the view of node '" << printable(own.name) << "' alone.\n"
+            << "leader  " << printable(own.leader.value_or("none for " + std::to_string(own.leaderless_ms / 1000) + " s")) << '\n'
+            << "raft    " << printable(raft.state) << ", term " << raft.term << ", commit index " << raft.commit_index << ", last index "
+            << raft.last_index << '\n';
+  if (raft.failure) std::cout << "error   " << printable(*raft.failure) << '\n';
+  std::cout << "sync    last " << time(raft.last_sync_ms) << ", pending " << time(raft.pending_sync_ms) << '\n'
+            << "lease   "
+            << (!own.lease_ms        ? "unlimited"
+                : *own.lease_ms == 0 ? "expired"
+                                     : time(*own.lease_ms) + " left")
+            << '\n';
+  TextTable table({{"PEER"}, {"ADDRESS"}, {"CONNECTED"}, {"VOTES"}, {"REPLICATES"}});
+  const auto word = [](std::optional<bool> is) { return !is ? "-" : *is ? "yes" : "no"; };
+  for (const api::PeerStatus& peer : own.peers)
+    table.add({peer.name, peer.address, word(peer.connected), word(peer.votes), word(peer.replicating)});
+  if (!own.peers.empty()) std::cout << '\n' << table.text();
+}
+
+void list_locally(const Invocation& invocation) {
+  const std::string json = ApiClient(invocation.connection).get("/node");
+  invocation.json ? print_json(json) : print_own_view(answer<api::NodeStatus>(json));
+}
+
+/// Absent if no node answers, or if it is of a release before 0.22.
+std::optional<api::NodeStatus> try_own_view(ApiClient& client) {
+  client.set_patience(std::chrono::seconds(2));
+  try {
+    return answer<api::NodeStatus>(client.get("/node"));
+  } catch (const Failure&) {
+    return std::nullopt;
+  }
+}
+
+/// Without a leader, this prints the node's own view and still throws, because scripts wait for the command to succeed.
+std::string fetch_node_list(const Invocation& invocation) {
+  ApiClient client(invocation.connection);
+  try {
+    return client.get("/nodes");
+  } catch (const Unreachable&) {
+    if (const auto own = invocation.json ? std::nullopt : try_own_view(client)) print_own_view(*own);
+    throw;
+  }
+}
+
 void list(const Invocation& invocation) {
-  const std::string json = ApiClient(invocation.connection).get("/nodes");
+  const std::string json = fetch_node_list(invocation);
   if (invocation.json) return print_json(json);
   const auto nodes = answer<api::NodeList>(json).nodes;
   const bool has_problems = std::ranges::any_of(nodes, [](const api::NodeInfo& node) { return node.problem.has_value(); });
@@ -109,7 +157,12 @@ void add_node_list_command(CLI::App& app, Invocation& invocation) {
   const auto which = std::make_shared<std::string>();  // owned by the command
   const CLI::Option* forgets =
       command->add_option("--forget", *which, "remove a node that is permanently down, by name, address or id")->option_text("NODE");
-  command->callback([which, forgets, &invocation] { forgets->count() == 0 ? list(invocation) : forget(invocation, *which); });
+  const CLI::Option* local =
+      command->add_flag("--local")->description("show the asked node's own view, which needs no leader")->excludes("--forget");
+  command->callback([which, forgets, local, &invocation] {
+    if (local->count() != 0) return list_locally(invocation);
+    forgets->count() == 0 ? list(invocation) : forget(invocation, *which);
+  });
 
   CLI::App* drains = app.add_subcommand("drain", "Move a node's work to other nodes and shut it down");
   drains->add_option("NODE", *which, "node name, address or id")->required();

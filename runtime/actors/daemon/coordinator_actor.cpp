@@ -143,6 +143,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   const std::vector<ClusterMember>& members() const override { return members_; }
   bool has_left(ClusterNodeId node) const override { return left_.contains(node); }
   std::size_t voters() const override { return options_.voters().size(); }
+  LogStatus log_status() const override { return options_.log_status(); }
   std::map<VoterId, std::string> voter_addresses() const override { return options_.voters(); }
   bool vote_is_needed(const NodeAnnouncement& node) const override { return votes_.needs(node.voter, voters_in_sight()); }
   const LiveJob* live(JobId job) const override {

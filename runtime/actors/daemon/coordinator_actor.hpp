@@ -54,6 +54,7 @@ struct CoordinatorOptions {
   EntryReplica* entries = nullptr;  // outlives the actor
   BackupOptions backup = {};
   std::function<std::string()> cluster = [] { return std::string(); };  // returns its id
+  std::function<LogStatus()> log_status = [] { return LogStatus(); };
 };
 
 namespace message {

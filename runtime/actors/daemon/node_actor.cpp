@@ -207,6 +207,7 @@ class Node {
     asked_.tick(steady_now());
     views_.tick(steady_now());
     code_.tick(steady_now());
+    if (options_.local_view != nullptr) options_.local_view->publish(local_view());
     if (++ticks_ % kTicksPerHeartbeat == 1) {
       heartbeat();
       tell_machine();
@@ -544,6 +545,17 @@ class Node {
     if (!voters.empty()) return silent_voters(voters, heard, names_);
     const bool known = !leader_.address().empty() && !leader_.here() && peers_.find_at(leader_.address()) == nullptr;
     return known ? "the last leader, " + name_at(leader_.address(), names_) + ", does not answer" : "";
+  }
+
+  LocalView local_view() const {
+    LocalView view{.lease = workers_.lease()};
+    for (const auto& [address, name] : names_) view.peers[address] = {name};
+    for (const auto& [node, member] : membership_.members())
+      view.peers[member.node.node.address] = {member.node.node.name, member.node.voter};
+    view.peers[options_.self.node.address].voter = options_.self.voter;
+    for (auto& [address, peer] : view.peers) peer.connected = peers_.find_at(address) != nullptr;
+    if (leader_.here() || peers_.find_at(leader_.address()) != nullptr) view.leader = leader_.address();
+    return view;
   }
 
   /// What people ask, to whoever leads now, if anyone does.

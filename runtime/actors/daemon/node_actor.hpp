@@ -23,6 +23,7 @@
 
 #include <weir/actors/actor_network.hpp>
 #include <weir/actors/entry_replica.hpp>
+#include <weir/actors/local_view.hpp>
 #include <weir/actors/node_services.hpp>
 #include <weir/base/serial_thread.hpp>
 #include <weir/coordination/membership.hpp>
@@ -55,6 +56,7 @@ struct NodeActorOptions {
   SerialThread* savepoints = nullptr;  // as StoreActorOptions has it
   EntryReplica* entries = nullptr;     // outlives the actor
   std::function<StorageLocation(JobId)> remote_folder = {};  // as StoreActorOptions has it
+  LocalViewBoard* local_view = nullptr;                      // outlives the actor
 };
 
 caf::behavior node_actor(caf::event_based_actor* self, NodeActorOptions options);

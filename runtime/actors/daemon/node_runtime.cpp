@@ -42,6 +42,7 @@ struct NodeRuntime::Parts {
 
   SystemClock clock;
   EntryReplica entries;
+  LocalViewBoard local_view;
   std::unique_ptr<ClusterLog> log;  // tells actors, so it outlives what tells it
   std::unique_ptr<AdminService> admin_service;
   AdminRuntime admin;  // the coordinator calls it to the last
@@ -77,6 +78,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   coordinator.propose = [log](const LoggedCommand& logged) { log->propose(logged); };
   coordinator.admit = [log](const NodeAnnouncement& node) { log->admit({node.voter, node.node.address}); };
   coordinator.voters = [log] { return log->voters(); };
+  coordinator.log_status = [log] { return log->status(); };
   coordinator.remove = [log](VoterId voter) { log->remove(voter); };
   parts->coordinator = parts->system.spawn(coordinator_actor, std::move(coordinator));
 
@@ -84,6 +86,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
                         &parts->network, options.services, &parts->disk, parts->coordinator, {}, {}, {}};
   node.savepoints = &parts->savepoints;
   node.entries = &parts->entries;
+  node.local_view = &parts->local_view;
   node.remote_folder = std::bind_front(remote_folder_of, std::cref(parts->entries));
   const Founders founders(options.self.node.address, options.seeds);
   const bool first = node.cluster.empty() && (options.seeds.empty() || founders.begins_here());
@@ -155,6 +158,13 @@ void NodeRuntime::gather_logs(std::shared_ptr<LogCall> call) {
 ViewAccess NodeRuntime::view_access() { return view_access_of(parts_->node, parts_->network); }
 
 void NodeRuntime::fetch_bundle(std::shared_ptr<BundleCall> call) { caf::anon_send(parts_->node, message::WantBundle{std::move(call)}); }
+
+LocalView NodeRuntime::local_view() const {
+  LocalView view = parts_->local_view.read();
+  view.log = parts_->log->status();
+  view.voters = parts_->log->voters();
+  return view;
+}
 
 EntryReplica& NodeRuntime::entries() { return parts_->entries; }
 

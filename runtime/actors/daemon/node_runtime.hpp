@@ -17,6 +17,7 @@
 #include <weir/actors/bundle_call.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/entry_replica.hpp>
+#include <weir/actors/local_view.hpp>
 #include <weir/actors/log_call.hpp>
 #include <weir/actors/node_services.hpp>
 #include <weir/actors/view_access.hpp>
@@ -67,6 +68,8 @@ class NodeRuntime {
   ViewAccess view_access();
   /// Fetches a bundle from any node that has it. Any thread.
   void fetch_bundle(std::shared_ptr<BundleCall> call);
+  /// Does not block. Any thread.
+  LocalView local_view() const;
   /// This node's copy of the cluster's stored entries.
   EntryReplica& entries();
   /// A worker's process has ended. Any thread.

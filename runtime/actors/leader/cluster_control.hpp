@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <weir/actors/live_tap.hpp>
+#include <weir/consensus/log_status.hpp>
 #include <weir/coordination/autoscaler.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/coordination/job_journal.hpp>
@@ -114,6 +115,7 @@ class ClusterControl {
   virtual std::size_t voters() const = 0;
   /// By their ids in the replicated log.
   virtual std::map<std::uint64_t, std::string> voter_addresses() const { return {}; }
+  virtual LogStatus log_status() const { return {}; }
   /// Null when the job does not run.
   virtual const LiveJob* live(JobId job) const = 0;
   /// Health and history. Null where none are kept.

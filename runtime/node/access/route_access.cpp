@@ -14,7 +14,7 @@ namespace {
 // Routes by their names, each between spaces.
 constexpr std::string_view kReaderRoutes =
     " getVersion getDescription listNodes listJobs getJob getPlan listTasks listCheckpoints getFlow getHistory getMetrics query subscribe"
-    " getCatalog ";
+    " getCatalog getNodeStatus ";
 /// A developer must also own the job or the preview in the path. The handlers of bundles and posted rows check their owners.
 constexpr std::string_view kDeveloperRoutes =
     " submitJob forgetJob listLogs listRecentLines listChanges changeJob withdrawChange tapJob cancelJob stopJob startJob savepointJob"

@@ -24,6 +24,7 @@
 #include <weir/node/job_changes.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/node/monitor_view.hpp>
+#include <weir/node/node_status.hpp>
 #include <weir/state/storage_location.hpp>
 #include <weir/wire/legacy_changes.hpp>
 
@@ -387,10 +388,15 @@ api::NodeList LeaderJobs::nodes() const {
   api::NodeList list = node_list(control_);
   const ClusterMonitor* monitor = control_.monitor();
   if (monitor == nullptr) return list;
+  const LogStatus log = control_.log_status();
+  std::map<ClusterNodeId, std::optional<api::HealthInfo>> of_voters{{control_.self().node.id, voter_problem(control_.self(), log)}};
+  for (const ClusterMember& member : control_.members()) of_voters[member.node.node.id] = voter_problem(member.node, log);
   for (api::NodeInfo& node : list.nodes) {
     const ClusterNodeId id = std::stoull(node.id, nullptr, 16);
     node.machine = monitor->machine(id);
     node.problem = monitor->problem(id, now_.ms);
+    const bool is_minor = !node.problem || node.problem->cause == "no_free_cores";
+    if (is_minor && of_voters[id]) node.problem = of_voters[id];
   }
   return list;
 }

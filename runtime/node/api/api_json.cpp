@@ -1,6 +1,7 @@
 // The JSON that only nodes, admin ports and clients need.
 #include <weir/node/api_json.hpp>
 
+#include <weir/node/node_status_types.hpp>
 #include <weir/node/query_types.hpp>
 #include <weir/node/script_types.hpp>
 
@@ -10,6 +11,7 @@ WEIR_API_TYPE(ErrorInfo)
 WEIR_API_TYPE(VersionInfo)
 WEIR_API_TYPE(NodeInfo)
 WEIR_API_TYPE(NodeList)
+WEIR_API_TYPE(NodeStatus)
 WEIR_API_TYPE(CheckpointInfo)
 WEIR_API_TYPE(CheckpointList)
 WEIR_API_TYPE(BucketInfo)

@@ -37,7 +37,8 @@ bool has_hung_up(int socket) {
 
 /// Calls `send` with the function that takes the reply.
 template <class T, class Send>
-std::optional<T> ClusterCalls::await(const Send& send, std::chrono::milliseconds timeout, int socket) {
+std::optional<T> ClusterCalls::await(const Send& send, std::chrono::milliseconds timeout, int socket,
+                                     const std::function<bool()>& is_futile) {
   if (stopping_) return std::nullopt;
   // Owned by this call and by the reply, which may come when that is over.
   const auto reply = std::make_shared<Reply<T>>();
@@ -47,6 +48,7 @@ std::optional<T> ClusterCalls::await(const Send& send, std::chrono::milliseconds
   while (!reply->came.wait_for(lock, std::min(timeout, kAbortPollInterval), [&] { return reply->value.has_value(); })) {
     const auto waited = std::chrono::steady_clock::now() - began;
     if (stopping_ || waited >= timeout || (waited >= kHalfCloseGrace && has_hung_up(socket))) break;
+    if (is_futile && is_futile()) break;
   }
   return std::move(reply->value);
 }
@@ -63,7 +65,7 @@ HttpAnswer ClusterCalls::ask(LeaderRequest request) {
     options_.ask(std::make_shared<AdminCall>(
         AdminCall{request.method, request.path, std::move(request.body), answer, std::move(request.legacy_body)}));
   };
-  auto answer = await<HttpAnswer>(send, request.timeout.value_or(options_.answer_timeout), request.socket);
+  auto answer = await<HttpAnswer>(send, request.timeout.value_or(options_.answer_timeout), request.socket, request.is_futile);
   return answer ? std::move(*answer) : without_answer("the cluster's leader did not answer in time; the request may still take effect");
 }
 

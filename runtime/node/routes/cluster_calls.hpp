@@ -22,6 +22,7 @@ struct LeaderRequest {
   std::optional<std::chrono::milliseconds> timeout = {};  // absent: the options' answer_timeout
   int socket = -1;                                        // of the client that waits for it
   std::string legacy_body = {};                           // see AdminCall
+  std::function<bool()> is_futile = {};                   // ends the wait early
 };
 
 class ClusterCalls {
@@ -43,7 +44,7 @@ class ClusterCalls {
 
  private:
   template <class T, class Send>
-  std::optional<T> await(const Send& send, std::chrono::milliseconds timeout, int socket = -1);
+  std::optional<T> await(const Send& send, std::chrono::milliseconds timeout, int socket = -1, const std::function<bool()>& is_futile = {});
   HttpAnswer without_answer(std::string why) const;
 
   const HttpRoutesOptions& options_;

@@ -17,6 +17,7 @@
 #include <weir/node/api_types.hpp>
 #include <weir/node/bundle_store.hpp>
 #include <weir/node/job_check.hpp>
+#include <weir/node/node_status_types.hpp>
 #include <weir/node/query_support.hpp>
 
 namespace weir {
@@ -56,6 +57,7 @@ struct HttpRoutesOptions {
   std::chrono::milliseconds fetch_timeout{20'000};
   AskTasks ask_tasks = {};        // for posted rows
   EntryStore* entries = nullptr;  // outlives the routes; null in a standalone program
+  std::function<api::NodeStatus()> status = {};  // this node's own view; none in a standalone program
 
   /// A program has one job, and neither bundles nor other nodes.
   bool is_node() const { return bundles != nullptr; }

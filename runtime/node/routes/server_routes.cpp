@@ -3,6 +3,7 @@
 #include <weir/base/version.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/manual_files.hpp>
+#include <weir/node/node_status.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/request_origin.hpp>
 
@@ -12,6 +13,9 @@ namespace {
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 constexpr std::chrono::seconds kHealthAge{1};  // the response is cached, because the route needs no token
+constexpr std::int64_t kMetricsLeaderWaitMs = 1000;  // bridges a handover
+constexpr std::int64_t kHungLogSyncMs = 10'000;      // slower than any working disk
+constexpr std::int64_t kBlockedNodeMs = 60'000;      // far longer than any pause of an overloaded machine
 
 /// Nothing inline, nothing from elsewhere, and no text that becomes markup.
 constexpr std::string_view kPagePolicy =
@@ -20,10 +24,17 @@ constexpr std::string_view kPagePolicy =
 
 }  // namespace
 
-/// The liveness probe does not contact the leader, because restarting a node that has no leader would not help.
-HttpAnswer ServerRoutes::alive(const HttpCall&) { return {http::kOk, "ok\n", kText}; }
+/// The liveness probe does not contact the leader, because restarting a node that has no leader would not help. A Raft member that has
+/// failed resumes by itself, so it is only mentioned.
+HttpAnswer ServerRoutes::alive(const HttpCall&) {
+  const api::NodeStatus own = options_.status ? options_.status() : api::NodeStatus();
+  if (own.age_ms >= kBlockedNodeMs) return {http::kUnavailable, "this node's event loop is blocked\n", kText};
+  return {http::kOk, own.raft.failure ? "alive, but this node cannot write its Raft log\n" : "ok\n", kText};
+}
 
 HttpAnswer ServerRoutes::health(const HttpCall&) {
+  const api::RaftStatus raft = options_.status ? options_.status().raft : api::RaftStatus();
+  if (raft.failure || raft.pending_sync_ms >= kHungLogSyncMs) return {http::kUnavailable, "this node cannot write its Raft log\n", kText};
   const std::lock_guard lock(health_mutex_);
   if (health_ && std::chrono::steady_clock::now() - health_->first < kHealthAge) return health_->second;
   const bool well = cluster_.ask({.method = "GET", .path = "/api/v1/version", .timeout = options_.health_timeout}).status == http::kOk;
@@ -32,11 +43,21 @@ HttpAnswer ServerRoutes::health(const HttpCall&) {
   return health_->second;
 }
 
+/// A node serves its own metrics in any case, and the cluster's if a leader sends them.
 HttpAnswer ServerRoutes::metrics(const HttpCall& call) {
-  HttpAnswer answer = cluster_.ask({.method = "GET", .path = std::string(kMetricsPath), .socket = call.socket});
-  if (answer.status == http::kOk) answer.type = kMetricsType;
-  return answer;
+  const auto is_leaderless = [this] { return options_.status && options_.status().leaderless_ms >= kMetricsLeaderWaitMs; };
+  std::string text;
+  if (!is_leaderless()) {
+    HttpAnswer answer =
+        cluster_.ask({.method = "GET", .path = std::string(kMetricsPath), .socket = call.socket, .is_futile = is_leaderless});
+    if (answer.status == http::kOk) text = std::move(answer.body);
+    else if (!options_.status) return answer;
+  }
+  if (options_.status) text += node_status_metrics(options_.status());
+  return {http::kOk, std::move(text), kMetricsType};
 }
+
+HttpAnswer ServerRoutes::status(const HttpCall&) { return http_json(options_.status ? options_.status() : api::NodeStatus()); }
 
 HttpAnswer ServerRoutes::description(const HttpCall&) { return {http::kOk, std::string(openapi_description())}; }
 

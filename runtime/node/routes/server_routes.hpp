@@ -18,7 +18,7 @@ class ServerRoutes {
   /// Both outlive this.
   ServerRoutes(const HttpRoutesOptions& options, ClusterCalls& cluster) : options_(options), cluster_(cluster) {}
 
-  HttpHandler alive, health, metrics, description, server;
+  HttpHandler alive, health, metrics, status, description, server;
   HttpAnswer page(const HttpRequest& request) const;
 
  private:

@@ -8,6 +8,7 @@
 #include <support/json_schema.hpp>
 #include <weir/actors/restore_types.hpp>
 #include <weir/node/catalog_support.hpp>
+#include <weir/node/node_status_types.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/query_types.hpp>
 #include <weir/node/script_types.hpp>
@@ -148,6 +149,9 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<VersionInfo>(api);
   agrees_with_description<NodeInfo>(api);
   agrees_with_description<NodeList>(api);
+  agrees_with_description<NodeStatus>(api);
+  agrees_with_description<PeerStatus>(api);
+  agrees_with_description<RaftStatus>(api);
   agrees_with_description<CheckpointInfo>(api);
   agrees_with_description<CheckpointList>(api);
   agrees_with_description<BucketInfo>(api);
@@ -229,7 +233,7 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<RestoreRequest>(api);
   agrees_with_description<RestoreInfo>(api);
   agrees_with_description<RestoredJobInfo>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 87);
+  CHECK(api.description()["components"]["schemas"].size() == 90);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {
