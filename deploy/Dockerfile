@@ -7,6 +7,7 @@
 FROM debian:12 AS build
 WORKDIR /src
 COPY deploy/setup deploy/setup
+COPY deploy/cmake/fetch-raft deploy/cmake/
 COPY connectors connectors
 COPY runtime/java/fetch runtime/java/libraries.txt runtime/java/
 RUN bash deploy/setup package && \
@@ -42,7 +43,6 @@ RUN apt-get update && \
       libisal2 \
       liblmdb0 \
       libpcre2-8-0 \
-      libraft2 \
       libsimdjson14 \
       libsnappy1v5 \
       libspdlog1.10 \
@@ -67,6 +67,7 @@ COPY --from=build /src/build/lib/jobs/ /usr/local/lib/weir/jobs/
 COPY --from=build /src/build/share/weir/manual/ /usr/local/share/weir/manual/
 COPY --from=build /models/ /usr/local/lib/python3/site-packages/
 COPY examples/data/ /usr/local/share/weir/data/
+COPY --from=build /root/.cache/weir/raft-0.22.1/LICENSE /usr/local/share/doc/weir/libraft/LICENSE
 COPY LICENSE /usr/local/share/doc/weir/LICENSE
 
 USER 7070:7070

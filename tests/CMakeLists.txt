@@ -82,7 +82,6 @@ endfunction()
 if(WEIR_BUILD_TESTS)
   set(WEIR_TEST_ENVIRONMENT
     "UBSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/sanitizers/ubsan.supp:print_stacktrace=1"
-    "LSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/sanitizers/lsan.supp:print_suppressions=0"
     "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/support/sanitizers/tsan.supp second_deadlock_stack=1")
 
   # Jobs that tests submit to clusters: tests/jobs/NAME.cpp, built like any job.

@@ -1,29 +1,40 @@
-# Finds libraft, canonical's or its successor cowsql's, and defines Raft::raft. A header before 0.17 does not tell its
-# version; what pkg-config says is taken for it.
+# Finds cowsql's libraft 0.22.1, and defines Raft::raft. It is the distribution's package if that has this version. Otherwise it is the
+# static library of fetch-raft, which an installed Weir has next to this file; Raft_STATIC_DIR is then its folder. Nothing is cached, so a
+# build directory never keeps another version.
 include(FindPackageHandleStandardArgs)
 
-find_package(PkgConfig QUIET)
-if(PkgConfig_FOUND)
-  pkg_check_modules(PC_RAFT QUIET raft)
+set(raft_version 0.22.1)
+set(raft_cache "$ENV{XDG_CACHE_HOME}")
+if(raft_cache STREQUAL "")
+  set(raft_cache "$ENV{HOME}/.cache")
 endif()
-find_path(Raft_INCLUDE_DIR raft.h HINTS ${PC_RAFT_INCLUDE_DIRS})
-find_library(Raft_LIBRARY raft HINTS ${PC_RAFT_LIBRARY_DIRS})
-mark_as_advanced(Raft_INCLUDE_DIR Raft_LIBRARY)
 
-unset(Raft_VERSION)
-if(Raft_INCLUDE_DIR)
-  file(STRINGS "${Raft_INCLUDE_DIR}/raft.h" raft_version_lines REGEX "^#define RAFT_VERSION_(MAJOR|MINOR|RELEASE) [0-9]+")
-  if(raft_version_lines)
-    string(REGEX REPLACE "[^;]* ([0-9]+)" "\\1" raft_version_numbers "${raft_version_lines}")
-    string(REPLACE ";" "." Raft_VERSION "${raft_version_numbers}")
-  else()
-    set(Raft_VERSION "${PC_RAFT_VERSION}")
+unset(raft_library)
+unset(raft_headers)
+set(Raft_STATIC_DIR "")
+if(EXISTS "${CMAKE_CURRENT_LIST_DIR}/raft/libraft.a")
+  set(Raft_STATIC_DIR "${CMAKE_CURRENT_LIST_DIR}/raft")
+else()
+  find_path(raft_headers raft.h NO_CACHE)
+  if(raft_headers)
+    file(STRINGS "${raft_headers}/raft.h" raft_found_version REGEX "^#define RAFT_VERSION_(MAJOR|MINOR|RELEASE) [0-9]+")
+    string(REGEX REPLACE "[^;]* ([0-9]+)" "\\1" raft_found_version "${raft_found_version}")
+    string(REPLACE ";" "." raft_found_version "${raft_found_version}")
+  endif()
+  if("${raft_found_version}" STREQUAL "${raft_version}")
+    find_library(raft_library raft NO_CACHE)
+  elseif(EXISTS "${raft_cache}/weir/raft-${raft_version}/libraft.a")
+    set(Raft_STATIC_DIR "${raft_cache}/weir/raft-${raft_version}")
   endif()
 endif()
-find_package_handle_standard_args(Raft REQUIRED_VARS Raft_LIBRARY Raft_INCLUDE_DIR
-  VERSION_VAR Raft_VERSION REASON_FAILURE_MESSAGE "install libraft-dev")
+if(Raft_STATIC_DIR)
+  set(raft_headers "${Raft_STATIC_DIR}")
+  set(raft_library "${Raft_STATIC_DIR}/libraft.a")
+endif()
+
+find_package_handle_standard_args(Raft REQUIRED_VARS raft_library raft_headers
+  REASON_FAILURE_MESSAGE "install libraft-dev ${raft_version}, or run deploy/setup")
 if(Raft_FOUND AND NOT TARGET Raft::raft)
   add_library(Raft::raft UNKNOWN IMPORTED)
-  set_target_properties(Raft::raft PROPERTIES
-    IMPORTED_LOCATION "${Raft_LIBRARY}" INTERFACE_INCLUDE_DIRECTORIES "${Raft_INCLUDE_DIR}")
+  set_target_properties(Raft::raft PROPERTIES IMPORTED_LOCATION "${raft_library}" INTERFACE_INCLUDE_DIRECTORIES "${raft_headers}")
 endif()

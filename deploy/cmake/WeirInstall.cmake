@@ -74,4 +74,8 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/FindZstandard.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindCctz.cmake"
   DESTINATION "${weir_package_dir}")
+if(Raft_STATIC_DIR)
+  install(DIRECTORY "${Raft_STATIC_DIR}/" DESTINATION "${weir_package_dir}/raft")
+  install(FILES "${Raft_STATIC_DIR}/LICENSE" DESTINATION share/doc/weir/libraft COMPONENT node)
+endif()
 include(WeirPackage)

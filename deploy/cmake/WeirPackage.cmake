@@ -72,8 +72,11 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libweir-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "What pipelines are built with: headers, static libraries and the CMake package Weir.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "g++, cmake (>= 3.25), capnproto, libcapnp-dev, libcaf-dev, libgoogle-perftools-dev, \
-libcctz-dev, libisal-dev, liblmdb-dev, libraft-dev, libsimdjson-dev, libsnappy-dev, libspdlog-dev, \
+libcctz-dev, libisal-dev, liblmdb-dev, libsimdjson-dev, libsnappy-dev, libspdlog-dev, \
 libxxhash-dev, libzstd-dev, tzdata, zlib1g-dev")
+if(NOT Raft_STATIC_DIR)
+  string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", libraft-dev")
+endif()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "weir (= ${PROJECT_VERSION}), ninja-build")
 # What jobs need that use a connector.
 weir_connector_values(weir_clients PACKAGES ${weir_built_connectors})

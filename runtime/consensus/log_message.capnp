@@ -18,6 +18,7 @@ struct LogMessage {
     installSnapshot @9 :InstallSnapshot;
     timeoutNow @10 :TimeoutNow;
   }
+  syncMs @11 :UInt32;
 }
 
 struct RequestVote {

@@ -154,6 +154,7 @@ Result<void> read_body(schema::LogMessage::Reader stored, LogMessage& message) {
 Result<LogMessage> read_message(schema::LogMessage::Reader stored) {
   LogMessage message{.cluster = stored.getCluster(), .from = stored.getFrom(), .to = stored.getTo(), .from_address = {},
                      .term = stored.getTerm(), .body = {}};
+  message.sync_ms = stored.getSyncMs();
   const auto address = stored.getFromAddress();
   message.from_address.assign(address.begin(), address.size());
   if (message.cluster == 0 || message.from == 0 || message.to == 0) return malformed("no sender or receiver");
@@ -175,6 +176,7 @@ Bytes encode(const LogMessage& message) {
   out.setTo(message.to);
   out.setFromAddress(capnp::Text::Reader(message.from_address.c_str(), message.from_address.size()));
   out.setTerm(message.term);
+  out.setSyncMs(message.sync_ms);
   std::visit(BodyWriter{out}, message.body);
   const auto flat = capnp::messageToFlatArray(builder);
   const auto content = flat.asBytes();

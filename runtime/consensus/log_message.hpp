@@ -1,6 +1,6 @@
 // What members say to each other, as bytes. Bytes from another machine are damaged, old, foreign or hostile until shown
 // otherwise, and libraft trusts what it is given: decode lets nothing through that libraft could trip over, apart from what
-// depends on the receiver's state (raft_server.cpp).
+// depends on the receiver's state (raft_core.cpp).
 //
 //   bytes   = checksum (of the message, big-endian, 8 bytes) message
 //   message = a LogMessage of log_message.capnp, flat and unpacked
@@ -65,6 +65,7 @@ struct LogMessage {
   std::string from_address;
   std::uint64_t term = 0;
   std::variant<RequestVote, VoteResult, AppendEntries, AppendResult, InstallSnapshot, TimeoutNow> body;
+  std::uint32_t sync_ms = 0;  // how long the sender's synced writes take; 0 from releases before 0.22
   friend bool operator==(const LogMessage&, const LogMessage&) = default;
 };
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/consensus/log_status.hpp>
 #include <weir/consensus/voter.hpp>
 
 namespace weir {
@@ -51,7 +52,10 @@ class LogObserver {
 
   virtual void leadership(const Leadership& now) = 0;
 
-  /// The log cannot go on: its disk is full or damaged, or there is a bug. It has stopped; all that was proposed is answered.
+  /// A ReplicatedLog reports its status at every tick.
+  virtual void report(const LogStatus&) {}
+
+  /// The log cannot go on: a callback has thrown, or there is a bug. It has stopped; all that was proposed is answered.
   /// The last call. Destroy the log; when the cause is gone, another may be opened on the directory.
   virtual void failed(const std::string& why) = 0;
 };

@@ -114,6 +114,15 @@ Result<void> erase_entries(LmdbTransaction& transaction, std::uint64_t from, std
 
 constexpr std::uint64_t kNoEnd = ~std::uint64_t{0};
 
+Result<void> put_vote_and_entries(LmdbTransaction& transaction, const LogWrite& change) {
+  if (auto erased = erase_entries(transaction, change.from, kNoEnd); !erased.ok()) return erased;
+  std::uint64_t index = change.from;
+  for (const LogEntry& entry : change.entries) {
+    if (auto put = put_sealed(transaction, entry_key(index++), as_span(encode(entry))); !put.ok()) return put;
+  }
+  return put_sealed(transaction, kVoteKey, as_span(encode(change.vote)));
+}
+
 }  // namespace
 
 std::uint64_t draw_id() {
@@ -259,9 +268,6 @@ Result<StoredLog> LogStorage::load() {
   });
   if (!read.ok()) return read.error();
   if (auto checked = check(log); !checked.ok()) return checked.error();
-  last_index_ = log.first_index + log.entries.size() - 1;
-  snapshot_index_ = log.snapshot ? log.snapshot->index : 0;
-  snapshot_term_ = log.snapshot ? log.snapshot->term : 0;
   return log;
 }
 
@@ -289,74 +295,29 @@ Result<void> LogStorage::check(const StoredLog& log) const {
   return {};
 }
 
-Result<void> LogStorage::set_vote(const Vote& vote) {
-  return write([&](LmdbTransaction& transaction) { return put_sealed(transaction, kVoteKey, as_span(encode(vote))); });
-}
-
-Result<void> LogStorage::append(std::span<const LogEntry> entries) {
-  auto written = write([&](LmdbTransaction& transaction) -> Result<void> {
-    std::uint64_t index = last_index_;
-    for (const LogEntry& entry : entries) {
-      if (auto put = put_sealed(transaction, entry_key(++index), as_span(encode(entry))); !put.ok()) return put;
-    }
-    return {};
-  });
-  if (written.ok()) last_index_ += entries.size();
-  return written;
-}
-
-Result<void> LogStorage::truncate(std::uint64_t index) {
-  auto written = write([&](LmdbTransaction& transaction) { return erase_entries(transaction, index, kNoEnd); });
-  if (written.ok()) last_index_ = index - 1;
-  return written;
-}
-
-Result<void> LogStorage::compact(const LogSnapshot& snapshot, std::uint64_t kept) {
-  auto written = write([&](LmdbTransaction& transaction) -> Result<void> {
-    if (auto put = put_sealed(transaction, kSnapshotKey, as_span(encode(snapshot))); !put.ok()) return put;
-    if (snapshot.index <= kept) return {};
-    return erase_entries(transaction, 0, snapshot.index - kept + 1);
-  });
-  if (written.ok()) {
-    snapshot_index_ = snapshot.index;
-    snapshot_term_ = snapshot.term;
+Result<Saved> LogStorage::save(const LogWrite& change) {
+  if (change.snapshot) {
+    const auto written = write([&](LmdbTransaction& transaction) -> Result<void> {
+      if (auto put = put_sealed(transaction, kSnapshotKey, as_span(encode(*change.snapshot))); !put.ok()) return put;
+      if (auto erased = erase_entries(transaction, 0, change.first_kept); !erased.ok()) return erased;
+      return put_vote_and_entries(transaction, change);
+    });
+    if (written.ok()) return Saved::Everything;
+    if (!change.only_compacts) return written.error();
   }
-  return written;
+  const auto written = write([&](LmdbTransaction& transaction) { return put_vote_and_entries(transaction, change); });
+  if (!written.ok()) return written.error();
+  return change.snapshot ? Saved::WithoutSnapshot : Saved::Everything;
 }
 
-Result<void> LogStorage::replace(const LogSnapshot& snapshot) {
+Result<void> LogStorage::reset(const LogIdentity& identity, const std::optional<LogSnapshot>& snapshot) {
   auto written = write([&](LmdbTransaction& transaction) -> Result<void> {
-    if (auto put = put_sealed(transaction, kSnapshotKey, as_span(encode(snapshot))); !put.ok()) return put;
-    return erase_entries(transaction, 0, kNoEnd);
+    if (auto put = put_sealed(transaction, kIdentityKey, as_span(encode(identity))); !put.ok()) return put;
+    if (auto put = put_vote_and_entries(transaction, {.vote = {.term = snapshot ? snapshot->term : 0}}); !put.ok()) return put;
+    return snapshot ? put_sealed(transaction, kSnapshotKey, as_span(encode(*snapshot))) : transaction.erase(kSnapshotKey);
   });
-  if (written.ok()) {
-    last_index_ = snapshot.index;
-    snapshot_index_ = snapshot.index;
-    snapshot_term_ = snapshot.term;
-  }
+  if (written.ok()) identity_ = identity;
   return written;
-}
-
-Result<std::optional<LogSnapshot>> LogStorage::snapshot() const {
-  return environment_->read([&](const LmdbTransaction& transaction) { return snapshot_in(transaction); });
-}
-
-Result<std::optional<std::uint64_t>> LogStorage::term_of(std::uint64_t index) const {
-  std::optional<std::uint64_t> term;
-  auto read = environment_->read([&](const LmdbTransaction& transaction) -> Result<void> {
-    const std::string key = entry_key(index);
-    auto value = transaction.get(key);
-    if (!value.ok() || !value->has_value()) return value.ok() ? Result<void>() : value.error();
-    const Sealed sealed = open_sealed(key, **value);
-    if (!sealed.intact()) return damaged("entry " + std::to_string(index) + ": " + mismatch(sealed));
-    auto entry = decode_entry(as_text(sealed.content));
-    if (!entry) return damaged("entry " + std::to_string(index) + " is malformed");
-    term = entry->term;
-    return {};
-  });
-  if (!read.ok()) return read.error();
-  if (!term && index != 0 && index == snapshot_index_) term = snapshot_term_;
-  return term;
 }
 
 }  // namespace weir

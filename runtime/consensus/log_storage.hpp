@@ -22,7 +22,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
-#include <weir/consensus/log_entry.hpp>
+#include <weir/consensus/stored_log.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_lock.hpp>
 
@@ -31,14 +31,17 @@ namespace weir {
 /// Returns a random id for a member, a cluster or a node. It is never 0, and is positive as a signed number too: people and JSON read it.
 std::uint64_t draw_id();
 
-/// All that was stored, as a member starts with it. Entries are those from first_index on; with a snapshot some of them may
-/// be before its end.
-struct StoredLog {
+/// The changes of one transaction.
+struct LogWrite {
   Vote vote;
-  std::optional<LogSnapshot> snapshot;
-  std::uint64_t first_index = 1;
-  std::vector<LogEntry> entries;
+  std::uint64_t from = 1;  // the stored entries from this index on are replaced by `entries`
+  std::vector<LogEntry> entries = {};
+  std::optional<LogSnapshot> snapshot = {};
+  std::uint64_t first_kept = 1;  // with a snapshot, the entries before this index are removed
+  bool only_compacts = false;    // the log is complete without the snapshot, so it is left out if the disk has no room for it
 };
+
+enum class Saved : std::uint8_t { Everything, WithoutSnapshot };
 
 class LogStorage {
  public:
@@ -59,26 +62,10 @@ class LogStorage {
   /// Reads everything and checks that it fits together.
   Result<StoredLog> load();
 
-  Result<void> set_vote(const Vote& vote);
+  Result<Saved> save(const LogWrite& change);
 
-  /// Adds entries behind the last one.
-  Result<void> append(std::span<const LogEntry> entries);
-
-  /// Removes the entry at the index and all behind it.
-  Result<void> truncate(std::uint64_t index);
-
-  /// Stores a snapshot of the own log, and removes the entries up to its end but for the last `kept`.
-  Result<void> compact(const LogSnapshot& snapshot, std::uint64_t kept);
-
-  /// Replaces the whole log by a snapshot.
-  Result<void> replace(const LogSnapshot& snapshot);
-
-  Result<std::optional<LogSnapshot>> snapshot() const;
-
-  /// The term of an entry, or of the snapshot's end; empty when neither is there. Once loaded.
-  Result<std::optional<std::uint64_t>> term_of(std::uint64_t index) const;
-
-  std::uint64_t last_index() const { return last_index_; }
+  /// Makes this another member, whose whole log is the snapshot, or is empty. For recovering from the loss of a quorum.
+  Result<void> reset(const LogIdentity& identity, const std::optional<LogSnapshot>& snapshot);
 
  private:
   LogStorage(std::filesystem::path directory, std::unique_ptr<StoreLock> lock,
@@ -95,10 +82,6 @@ class LogStorage {
   std::unique_ptr<StoreLock> lock_;
   std::unique_ptr<LmdbEnvironment> environment_;
   LogIdentity identity_;
-  // Known once loaded:
-  std::uint64_t last_index_ = 0;
-  std::uint64_t snapshot_index_ = 0;
-  std::uint64_t snapshot_term_ = 0;
 };
 
 }  // namespace weir

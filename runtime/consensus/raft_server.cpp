@@ -1,18 +1,17 @@
 #include <weir/consensus/raft_server.hpp>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <weir/base/check.hpp>
-#include <weir/consensus/raft_library.hpp>
+#include <weir/base/exception_text.hpp>
 
 namespace weir {
 namespace {
 
-constexpr unsigned kCatchUpRounds = 10;       // Ongaro's thesis, section 4.2.1
-constexpr unsigned kInstallTimeoutFactor = 5;  // election timeouts until a snapshot that was not answered is sent again
-
-unsigned as_ms(Duration duration) { return static_cast<unsigned>(duration.count()); }
+constexpr double kCommandsInMean = 32;
+constexpr std::size_t kBarrierBytes = 8;  // as in libraft's own barriers
 
 Result<void> check_options(const LogOptions& options) {
   const auto wrong = [](const char* what) { return Error{std::string("the cluster's log cannot start: ") + what}; };
@@ -36,11 +35,10 @@ RaftServer::RaftServer(LogOptions options, LogTransport& transport, LogObserver&
     : options_(std::move(options)),
       transport_(transport),
       observer_(observer),
-      random_(seed),
-      storage_(std::move(storage)),
-      raft_(std::make_unique<Raft>()) {}
+      seed_(seed),
+      storage_(std::move(storage)) {}
 
-RaftServer::~RaftServer() { close(); }
+RaftServer::~RaftServer() = default;
 
 Result<std::unique_ptr<RaftServer>> RaftServer::open(const LogOptions& options, LogTransport& transport,
                                                      LogObserver& observer, std::uint64_t seed) {
@@ -68,285 +66,245 @@ Result<void> RaftServer::join(std::uint64_t cluster) {
 }
 
 Result<void> RaftServer::start(std::uint64_t now_ms) {
-  WEIR_CHECK(!running_ && !raft_->initialized, "a log is started once");
-  if (kUntried) return Error{"the cluster's log is untested with this version of libraft: build Weir with 0.15 to 0.18, or 0.22"};
+  WEIR_CHECK(!running(), "a log is started once");
   if (identity().cluster == 0) return Error{options_.directory.string() + " does not belong to a cluster yet: bootstrap one, or join one"};
-  now_ms_ = now_ms;
-  Callbacks::install(*this);
-  ::raft& server = raft_->server;
-  if (const int code = raft_init(&server, &raft_->io, &raft_->fsm, identity().self, options_.address.c_str()); code != 0)
-    return Error{"cannot start the cluster's log: " + std::string(raft_strerror(code))};
-  raft_->initialized = true;
-  raft_set_election_timeout(&server, as_ms(options_.election_timeout));
-  raft_set_heartbeat_timeout(&server, as_ms(options_.heartbeat));
-  raft_set_install_snapshot_timeout(&server, kInstallTimeoutFactor * as_ms(options_.election_timeout));
-  fit_compaction();
-  raft_set_pre_vote(&server, true);
-  raft_set_max_catch_up_rounds(&server, kCatchUpRounds);
-  raft_set_max_catch_up_round_duration(&server, as_ms(options_.catch_up));
-  if (const int code = raft_start(&server); code != 0 || failure_) return Error{last_error(code)};
-  settle_restored_members(raft_->stored);
-  raft_->stored = {};
-  running_ = true;
-  settle();
-  return failure_ ? Result<void>(Error{*failure_}) : Result<void>();
+  auto log = storage_->load();
+  if (!log.ok()) return log.error();
+  writer_ = LogWriter(*log, options_.election_timeout);
+  core_ = std::make_unique<RaftCore>(options_, RaftCore::Start{identity().self, std::move(log).value(), now_ms, static_cast<unsigned>(seed_)});
+  step(now_ms, [] {});
+  return running() ? Result<void>() : Error{stopped_};
 }
 
-void RaftServer::settle_restored_members([[maybe_unused]] const StoredLog& log) {
-#if WEIR_RAFT_BEFORE_0_17
-  // libraft takes the last members in the log for committed ones.
-  ::raft& server = raft_->server;
-  std::uint64_t last = 0;
-  std::uint64_t before = log.snapshot ? log.snapshot->members_index : 0;
-  for (std::size_t i = 0; i < log.entries.size(); ++i) {
-    if (log.entries[i].kind != EntryKind::Members) continue;
-    if (last != 0) before = last;
-    last = log.first_index + i;
-  }
-  if (last <= server.commit_index) return;
-  server.configuration_index = before;
-  server.configuration_uncommitted_index = last;
-#endif
-}
-
-void RaftServer::step(std::uint64_t now_ms, const std::function<void()>& doing) {
-  if (!running_) return;
+void RaftServer::step(std::uint64_t now_ms, const std::function<void()>& event) {
+  if (!running()) return;
   now_ms_ = std::max(now_ms_, now_ms);
-  doing();
-  settle();
-}
-
-void RaftServer::complete() {
-  while (!failure_ && !completions_.empty()) {
-    const auto done = std::move(completions_.front());
-    completions_.pop_front();
-    done();
+  core_->set_time(now_ms_);
+  try {
+    event();
+    settle();
+  } catch (...) {
+    stop(current_exception_text());
+    observer_.failed(stopped_);
   }
 }
 
 void RaftServer::settle() {
   do {
-    complete();
-    if (!failure_ && raft_state(&raft_->server) == RAFT_UNAVAILABLE) failure_ = last_error(RAFT_IOERR);
-    if (failure_) return fail(*failure_);
-    follow_leadership();
-    if (!failure_) next_change();
-  } while (!completions_.empty() || failure_);
-  const Leadership before = reported_;
-  raft_id id = 0;
-  const char* address = nullptr;
-  raft_leader(&raft_->server, &id, &address);
-  reported_ = {.term = vote_.term, .leader = {}, .standing = Standing::Follower};
-  // In a term that is new to it a follower of libraft's still has the leader of the one before.
-  const bool of_this_term = raft_state(&raft_->server) == RAFT_LEADER || led_term_ == vote_.term;
-  if (id != 0 && of_this_term) reported_.leader = Voter{id, address != nullptr ? address : ""};
-  if (raft_state(&raft_->server) == RAFT_LEADER) reported_.standing = leads() ? Standing::Leader : Standing::Elected;
-  if (reported_ != before) call([&] { observer_.leadership(reported_); });
-  give_answers();
-  if (failure_) fail(*failure_);
-}
-
-void RaftServer::call(const std::function<void()>& users) {
-  try {
-    users();
-  } catch (const std::exception& exception) {
-    if (!failure_) failure_ = exception.what();
+    // This comes first, because another leader's entries may have replaced the proposed ones.
+    if (!core_->is_leader()) answer_open_proposals({Fate::Unknown, "this member lost the leadership before it knew that the command is committed"});
+    // A leader learns what is committed by committing an entry of its own term (the Raft paper, section 8).
+    if (core_->is_leader() && core_->log().term_of(core_->log().last_index()) != core_->term())
+      core_->submit({{core_->term(), EntryKind::Barrier, Bytes(kBarrierBytes)}});
+    apply_committed();
+    compact_if_due();
+    std::ranges::move(changes_.advance(*core_, standing()), std::back_inserter(answers_));
+    RaftCore::Output output = core_->take_output();
+    if (output.changed_from) writer_.changed_from(*output.changed_from);
+    for (RaftCore::Outgoing& outgoing : output.messages) send(std::move(outgoing));
+  } while (write());
+  if (Leadership now{core_->term(), core_->leader(), standing()}; now != reported_) {
+    reported_ = std::move(now);
+    watch_.update(*core_, now_ms_);
+    observer_.leadership(reported_);
   }
+  give_answers();
 }
 
-void RaftServer::answer(Done done, Outcome outcome) {
-  if (done) answers_.emplace_back(std::move(done), std::move(outcome));
-}
-
-void RaftServer::give_answers() {
-  for (auto& [done, outcome] : std::exchange(answers_, {})) call([&] { done(std::move(outcome)); });
-}
-
-void RaftServer::follow_leadership() {
-  const bool leader = raft_state(&raft_->server) == RAFT_LEADER;
-  const std::uint64_t applied = raft_last_applied(&raft_->server);
-  if (leader && barrier_term_ == vote_.term && applied >= raft_->barrier.index) settled_term_ = vote_.term;
-  if (!leads()) answer_open_proposals("this member lost the leadership before it knew that the command is committed");
-  // libraft remembers those that are not applied, while it leads.
-  auto& commands = raft_->commands;
-  while (!commands.empty() && (!leader || commands.front()->index <= applied)) commands.pop_front();
-  if (!leader || barrier_term_ == vote_.term) return;
-  barrier_term_ = vote_.term;
-  const int code = raft_barrier(&raft_->server, &raft_->barrier, nullptr);
-  // Without it this member must not lead.
-  if (code != 0) failure_ = last_error(code);
-}
-
-bool RaftServer::leads() const {
-  return raft_state(&raft_->server) == RAFT_LEADER && settled_term_ == vote_.term;
-}
-
-void RaftServer::answer_open_proposals(const std::string& why) {
-  for (auto& [index, done] : std::exchange(open_proposals_, {})) answer(std::move(done), {Fate::Unknown, why});
-}
-
-bool RaftServer::votes() const {
-  const auto all = members();
-  return std::ranges::any_of(all, [&](const Member& member) {
-    return member.id == identity().self && member.role == Role::Voter;
+void RaftServer::receive(std::uint64_t now_ms, std::span<const std::byte> message) {
+  step(now_ms, [&] {
+    if (message.size() <= options_.max_message_bytes) {
+      auto decoded = decode_log_message(message);
+      if (decoded.ok() && accept(std::move(*decoded))) return;
+    }
+    ++dropped_messages_;
   });
 }
 
-bool RaftServer::alone(const std::vector<Member>& members) const {
-  std::uint64_t voters = 0;
-  bool own = false;
-  for (const Member& member : members) {
-    if (member.role != Role::Voter) continue;
-    ++voters;
-    own = own || member.id == identity().self;
+bool RaftServer::accept(LogMessage message) {
+  if (message.cluster != identity().cluster || message.to != identity().self || message.from == identity().self) return false;
+  if (std::holds_alternative<AppendResult>(message.body)) watch_.heard(message.from, Duration(message.sync_ms), now_ms_);
+  if (std::holds_alternative<TimeoutNow>(message.body) && !writer_.is_durable(core_->log())) return false;
+  if (!is_vote_durable()) {
+    // A member that is still writing its vote supports no further election, so elections last as long as the disks need.
+    if (const auto* request = std::get_if<RequestVote>(&message.body); request != nullptr && request->pre_vote) return true;
+    const auto* result = std::get_if<VoteResult>(&message.body);
+    if (result != nullptr && result->granted && !result->pre_vote && message.term == core_->term()) {
+      uncounted_votes_[message.from_address] = message;
+      return true;
+    }
   }
-  return voters == 1 && own;
+  return core_->receive(std::move(message));
 }
 
-Result<void> RaftServer::vote_alone() {
-  const Vote vote{.term = vote_.term + 1, .candidate = identity().self};
-  auto stored = storage_->set_vote(vote);
-  if (stored.ok()) vote_ = vote;
-  return stored;
+void RaftServer::send(RaftCore::Outgoing outgoing) {
+  LogMessage& message = outgoing.message;
+  if (const auto* vote = std::get_if<VoteResult>(&message.body); vote != nullptr && vote->granted && !vote->pre_vote && !is_vote_durable()) {
+    unsent_vote_ = std::move(outgoing);
+    return;
+  }
+  if (auto* result = std::get_if<AppendResult>(&message.body); result != nullptr && result->rejected == 0) {
+    const std::uint64_t durable = writer_.durable_vote().term == message.term ? writer_.durable_index() : 0;
+    if (result->last_index > durable) unsent_acknowledgment_ = outgoing;
+    result->last_index = std::min(result->last_index, durable);
+  }
+  message.cluster = identity().cluster;
+  message.from = identity().self;
+  message.to = outgoing.to.id;
+  message.from_address = options_.address;
+  message.sync_ms = static_cast<std::uint32_t>(sync_time().count());
+  transport_.send(outgoing.to, encode(message));
 }
 
-void RaftServer::fit_compaction() {
-  const double entries = std::max(1.0, static_cast<double>(options_.kept_bytes) / std::max(1.0, mean_command_bytes_));
-  const auto at_most = [&](std::uint32_t most) { return static_cast<unsigned>(std::min<double>(most, entries)); };
-  raft_set_snapshot_threshold(&raft_->server, at_most(options_.snapshot_every_entries));
-  raft_set_snapshot_trailing(&raft_->server, at_most(options_.kept_entries));
+/// Begins the next write. Returns true if it has also finished.
+bool RaftServer::write() {
+  std::optional<LogWrite> next = writer_.begin(core_->log(), now_ms_);
+  if (!next) return false;
+  if (disk_) disk_([storage = storage_.get(), change = std::move(*next)] { return storage->save(change); });
+  else finish_write(storage_->save(*next));
+  return !disk_;
+}
+
+void RaftServer::written(std::uint64_t now_ms, const Result<Saved>& saved) {
+  step(now_ms, [&] { finish_write(saved); });
+}
+
+void RaftServer::finish_write(const Result<Saved>& saved) {
+  writer_.finish(saved, now_ms_);
+  if (!saved.ok()) {
+    if (standing() == Standing::Leader && core_->discard_unpersisted()) answer_open_proposals({Fate::Refused, writer_.failure()});
+    return;
+  }
+  core_->persisted(writer_.durable_index());
+  if (!is_vote_durable()) return;
+  for (auto* unsent : {&unsent_vote_, &unsent_acknowledgment_}) {
+    if (auto reply = std::exchange(*unsent, std::nullopt); reply && reply->message.term == core_->term()) send(std::move(*reply));
+  }
+  for (auto& [address, vote] : std::exchange(uncounted_votes_, {})) core_->receive(std::move(vote));
+}
+
+void RaftServer::apply_committed() {
+  const StoredLog& log = core_->log();
+  if (log.snapshot && applied_ < log.snapshot->index) {
+    observer_.restore(log.snapshot->content);
+    applied_ = log.snapshot->index;
+  }
+  while (applied_ < core_->commit_index()) {
+    const LogEntry& entry = log.at(++applied_);
+    if (entry.kind != EntryKind::Command) continue;
+    observer_.apply(applied_, entry.content);
+    mean_command_bytes_ += (static_cast<double>(entry.content.size()) - mean_command_bytes_) / kCommandsInMean;
+    if (auto open = open_proposals_.extract(applied_)) answers_.emplace_back(std::move(open.mapped()), Outcome());
+  }
+}
+
+void RaftServer::compact_if_due() {
+  const double fitting = std::max(1.0, static_cast<double>(options_.kept_bytes) / std::max(1.0, mean_command_bytes_));
+  const auto at_most = [&](std::uint32_t entries) { return static_cast<std::uint64_t>(std::min<double>(entries, fitting)); };
+  if (applied_ - core_->log().snapshot_index() >= at_most(options_.snapshot_every_entries))
+    core_->compact(applied_, observer_.snapshot(), at_most(options_.kept_entries));
 }
 
 void RaftServer::tick(std::uint64_t now_ms) {
   step(now_ms, [&] {
-    fit_compaction();
-    ::raft& server = raft_->server;
-    const bool overdue = raft_state(&server) == RAFT_FOLLOWER &&
-                         now_ms_ - server.election_timer_start >= server.follower_state.randomized_election_timeout;
-    if (overdue && !votes()) server.follower_state.current_leader.id = 0;
-    if (overdue && alone(members())) {
-      if (auto stored = vote_alone(); !stored.ok()) {
-        failure_ = stored.error().message;
-        return;
-      }
-      server.current_term = vote_.term;
-      server.voted_for = vote_.candidate;
-    }
-    raft_->tick(&raft_->io);
+    core_->tick(writer_.is_durable(core_->log()) ? RaftCore::Campaign::Allowed : RaftCore::Campaign::Postponed);
+    watch_.heard(identity().self, sync_time(), now_ms_);
+    watch_.update(*core_, now_ms_);
+    const bool should_resign = !writer_.failure().empty() || watch_.is_leader_stalled();
+    if (const auto successor = watch_.ahead_of_leader(); successor && should_resign && !core_->is_transferring()) core_->transfer(*successor);
   });
+}
+
+/// Empty if the proposal can be appended.
+std::string RaftServer::refusal_of(const Proposal& proposal) const {
+  if (!running()) return stopped_;
+  if (standing() == Standing::Follower) return "this member is not the leader";
+  if (standing() == Standing::Elected) return "this member was just elected and has not caught up with the log yet";
+  if (core_->is_transferring()) return "the cluster is changing its leader; try again";
+  if (proposal.command.size() > options_.max_command_bytes)
+    return "the command has " + std::to_string(proposal.command.size()) + " bytes, at most " + std::to_string(options_.max_command_bytes) + " are allowed";
+  return writer_.is_durable(core_->log()) ? "" : writer_.failure();
 }
 
 void RaftServer::propose(std::uint64_t now_ms, std::vector<Proposal> proposals) {
-  if (!running_) {
-    for (Proposal& proposal : proposals) answer(std::move(proposal.done), {Fate::Refused, stopped_});
-    return give_answers();
-  }
-  step(now_ms, [&] {
-    std::vector<LogEntry> commands;
-    std::vector<Done> waiting;
-    for (Proposal& proposal : proposals) {
-      if (!leads()) {
-        answer(std::move(proposal.done), {Fate::Refused, reported_.standing == Standing::Elected
-                                                             ? "this member was just elected and has not caught up with the log yet"
-                                                             : "this member is not the leader"});
-      } else if (raft_->server.transfer != nullptr) {
-        answer(std::move(proposal.done), {Fate::Refused, "the cluster is changing its leader; try again"});
-      } else if (proposal.command.size() > options_.max_command_bytes) {
-        answer(std::move(proposal.done), {Fate::Refused, "the command has " + std::to_string(proposal.command.size()) + " bytes, at most " +
-                                                             std::to_string(options_.max_command_bytes) + " are allowed"});
-      } else {
-        commands.push_back({vote_.term, EntryKind::Command, std::move(proposal.command)});
-        waiting.push_back(std::move(proposal.done));
-      }
+  std::vector<LogEntry> commands;
+  for (Proposal& proposal : proposals) {
+    if (std::string why = refusal_of(proposal); !why.empty()) {
+      answers_.emplace_back(std::move(proposal.done), Outcome{Fate::Refused, std::move(why)});
+      continue;
     }
-    if (!commands.empty()) submit(std::move(commands), std::move(waiting));
-  });
+    commands.push_back({core_->term(), EntryKind::Command, std::move(proposal.command)});
+    open_proposals_.emplace(core_->log().last_index() + commands.size(), std::move(proposal.done));
+  }
+  if (commands.empty()) return give_answers();
+  writer_.skip_retry_delay();
+  step(now_ms, [&] { core_->submit(commands); });
 }
 
-/// They are stored, together, before libraft knows of them: it cannot take back what finds no room on the disk.
-void RaftServer::submit(std::vector<LogEntry> commands, std::vector<Done> waiting) {
-  if (auto stored = storage_->append(commands); !stored.ok()) {
-    for (Done& done : waiting) answer(std::move(done), {Fate::Refused, stored.error().message});
-    return hand_leadership_over();  // perhaps another member's disk has room
-  }
-  stored_ahead_ = commands.size();
-  std::vector<raft_buffer> buffers;
-  for (const LogEntry& command : commands) buffers.push_back(raft_copy(command.content));
-  std::size_t begun = 0;
-  while (begun < buffers.size() && !failure_) {
-    const std::size_t count = std::min(buffers.size() - begun, kMostCommandsAtOnce);
-    auto& request = raft_->commands.emplace_back(std::make_unique<struct raft_apply>());
-    const int code = ::raft_apply(&raft_->server, request.get(), &buffers[begun], static_cast<unsigned>(count), nullptr);
-    if (code != 0) {
-      failure_ = last_error(code);
-      raft_->commands.pop_back();
-      break;
-    }
-    for (std::size_t i = 0; i < count; ++i) open_proposals_.emplace(request->index + i, std::move(waiting[begun + i]));
-    begun += count;
-  }
-  // They are in the log, but not in this member's memory: after a restart they may be applied.
-  for (; begun < buffers.size(); ++begun) {
-    raft_free(buffers[begun].base);
-    answer(std::move(waiting[begun]), {Fate::Unknown, *failure_});
-  }
+void RaftServer::change(std::uint64_t now_ms, VoterChange wanted) {
+  if (running()) step(now_ms, [&] { changes_.add(std::move(wanted)); });
+  else if (wanted.done) wanted.done({Fate::Refused, stopped_});
 }
 
 void RaftServer::step_down(std::uint64_t now_ms, std::uint64_t successor) {
-  step(now_ms, [&] { hand_leadership_over(successor); });
+  step(now_ms, [&] {
+    if (core_->is_leader() && !core_->is_transferring()) core_->transfer(successor);
+  });
 }
 
-void RaftServer::hand_leadership_over(std::uint64_t successor) {
-  // Fails when that is no other voter, or there is none, or when this member does not lead: then there is nothing to hand over.
-  if (raft_->server.transfer == nullptr) raft_transfer(&raft_->server, &raft_->transfer, successor, nullptr);
+void RaftServer::stop(const std::string& why) {
+  if (!running()) return;
+  stopped_ = why;
+  core_.reset();
+  answer_open_proposals({Fate::Unknown, why});
+  std::ranges::move(changes_.abandon(why), std::back_inserter(answers_));
+  give_answers();
 }
 
-std::vector<Member> RaftServer::members() const {
-  return running_ ? members_of(raft_->server.configuration) : std::vector<Member>();
+void RaftServer::answer_open_proposals(const Outcome& outcome) {
+  for (auto& [index, done] : std::exchange(open_proposals_, {})) answers_.emplace_back(std::move(done), outcome);
+}
+
+void RaftServer::give_answers() {
+  for (auto& [done, outcome] : answers_) {
+    if (done) std::exchange(done, nullptr)(std::move(outcome));  // if one throws, stop() gives the others
+  }
+  answers_.clear();
+}
+
+Standing RaftServer::standing() const {
+  if (!core_->is_leader()) return Standing::Follower;
+  return core_->log().term_of(applied_) == core_->term() ? Standing::Leader : Standing::Elected;
 }
 
 std::vector<Voter> RaftServer::voters() const {
   std::vector<Voter> voters;
-  for (const Member& member : members()) {
+  if (!running()) return voters;
+  for (const Member& member : core_->members()) {
     if (member.role == Role::Voter) voters.push_back({member.id, member.address});
   }
   return voters;
 }
 
-std::uint64_t RaftServer::applied_index() const { return running_ ? raft_last_applied(&raft_->server) : 0; }
-
-std::string RaftServer::last_error(int code) const {
-  if (failure_) return *failure_;
-  const char* details = raft_errmsg(&raft_->server);
-  return std::string("the cluster's log: ") + (details[0] != '\0' ? details : raft_strerror(code));
+Duration RaftServer::sync_time() const {
+  const LogStatus disk = writer_.status(now_ms_);
+  return std::max(disk.last_sync_time, disk.pending_sync_age);
 }
 
-void RaftServer::fail(const std::string& why) {
-  stop(why);
-  call([&] { observer_.failed(why); });
-}
-
-void RaftServer::stop(const std::string& why) {
-  if (!running_) return;
-  stopped_ = why;
-  close();
-  answer_open_proposals(why);
-  for (Change& change : std::exchange(changes_, {})) {
-    answer(std::move(change.wanted.done), {change.begun_in != 0 ? Fate::Unknown : Fate::Refused, why});
-  }
-  give_answers();
-}
-
-void RaftServer::close() {
-  running_ = false;
-  if (!std::exchange(raft_->initialized, false)) return;
-  raft_close(&raft_->server, nullptr);
-  while (!completions_.empty()) {
-    const auto done = std::move(completions_.front());
-    completions_.pop_front();
-    done();
-  }
-  if (raft_->closed != nullptr) raft_->closed(&raft_->io);
+LogStatus RaftServer::status() const {
+  using State = LogStatus::State;
+  if (!running()) return {};
+  LogStatus status = writer_.status(now_ms_);
+  if (!status.failure.empty()) status.state = State::Failed;
+  else if (core_->is_leader()) status.state = State::Leader;
+  else status.state = core_->is_candidate() ? State::Candidate : State::Follower;
+  status.term = core_->term();
+  status.leader = core_->leader();
+  status.last_index = core_->log().last_index();
+  status.commit_index = core_->commit_index();
+  status.applied_index = applied_;
+  status.voters = watch_.progress();
+  return status;
 }
 
 }  // namespace weir

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <weir/base/check.hpp>
+#include <weir/base/exception_text.hpp>
 
 namespace weir {
 namespace {
@@ -38,9 +39,23 @@ std::optional<std::uint64_t> ReplicatedLog::cluster() const {
   return identity_.cluster == 0 ? std::nullopt : std::optional(identity_.cluster);
 }
 
+/// The clock skips pauses of this process, so that they are not mistaken for a silent peer or a hung disk.
 std::uint64_t ReplicatedLog::now_ms() {
-  const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
+  const auto now = std::chrono::steady_clock::now();
+  running_time_ += std::min<std::chrono::nanoseconds>(now - std::exchange(clock_read_, now), 2 * options_.heartbeat);
+  return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(running_time_).count());
+}
+
+void ReplicatedLog::write(const DiskWrite& work) {
+  std::optional<Result<Saved>> written;
+  try {
+    written = work();
+  } catch (...) {
+    written = Error{current_exception_text()};
+  }
+  const std::lock_guard lock(mutex_);
+  waiting_.written = std::move(written);
+  woken_.notify_one();
 }
 
 Result<void> ReplicatedLog::bootstrap() {
@@ -87,6 +102,7 @@ void ReplicatedLog::run(std::promise<Result<void>> started) {
 }
 
 void ReplicatedLog::loop() {
+  server_->write_through([this](DiskWrite work) { disk_.run([this, work = std::move(work)] { write(work); }); });
   auto next_tick = std::chrono::steady_clock::now();
   while (server_->running()) {
     Work work;
@@ -99,9 +115,11 @@ void ReplicatedLog::loop() {
     for (const Bytes& message : work.messages) server_->receive(now_ms(), message);
     for (VoterChange& change : work.changes) server_->change(now_ms(), std::move(change));
     if (!work.proposals.empty()) server_->propose(now_ms(), std::move(work.proposals));
+    if (work.written) server_->written(now_ms(), *work.written);
     if (work.successor) server_->step_down(now_ms(), *work.successor);
     if (const auto now = std::chrono::steady_clock::now(); now >= next_tick) {
       server_->tick(now_ms());
+      if (server_->running()) observer_.report(server_->status());
       next_tick = now + tick_interval(options_);
     }
     publish();
@@ -127,6 +145,7 @@ void ReplicatedLog::publish() {
   const std::lock_guard lock(mutex_);
   voters_ = std::move(voters);
   leadership_ = server_->leadership();
+  status_ = server_->status();
 }
 
 void ReplicatedLog::receive(Bytes message) {
@@ -192,9 +211,7 @@ Leadership ReplicatedLog::leadership() const {
 
 LogStatus ReplicatedLog::status() const {
   const std::lock_guard lock(mutex_);
-  if (state_ != State::Running) return {};
-  const auto state = leadership_.standing == Standing::Follower ? LogStatus::State::Follower : LogStatus::State::Leader;
-  return {.state = state, .term = leadership_.term, .leader = leadership_.leader};
+  return state_ == State::Running ? status_ : LogStatus();
 }
 
 void ReplicatedLog::stop() {
@@ -206,6 +223,7 @@ void ReplicatedLog::stop() {
     woken_.notify_one();
   }
   if (thread_.joinable()) thread_.join();
+  disk_.stop();
 }
 
 }  // namespace weir

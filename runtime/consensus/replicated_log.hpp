@@ -14,15 +14,16 @@
 // Members must not be forged and disks must keep what they synced; messages may be lost, doubled or reordered, and malformed
 // or foreign ones are dropped.
 //
-// The log's thread keeps the time and drives the RaftServer from a queue that is bounded in bytes. Proposals that are queued
-// together are appended together, with one sync of the disk.
+// The log's thread keeps the time and drives the RaftServer from a queue that is bounded in bytes. A second thread writes to
+// the disk. All entries that arrive during one write are stored by the next, with one sync.
 //
-// A resource. It has one thread; all functions may be called from any thread and do not wait for it, but for open, start and
+// A resource. All functions may be called from any thread and do not wait for the log's thread, but for open, start and
 // stop. Observer, transport and Done callbacks run on that thread; from there everything but stop and destruction may be
 // called. Observer and transport are borrowed and must outlive it. A failed sync of the disk ends the process, as everywhere
-// in Weir; a full disk does not: the leader refuses proposals and hands over to another voter, another member reports failed().
+// in Weir; a full disk does not: a leader hands over to another voter, and the member retries until the write succeeds.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
@@ -35,6 +36,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/base/serial_thread.hpp>
 #include <weir/consensus/log_observer.hpp>
 #include <weir/consensus/log_options.hpp>
 #include <weir/consensus/log_status.hpp>
@@ -106,9 +108,10 @@ class ReplicatedLog {
     std::vector<Proposal> proposals;
     std::vector<VoterChange> changes;
     std::optional<std::uint64_t> successor;  // the lead is to be handed over
+    std::optional<Result<Saved>> written;
     std::uint64_t bytes = 0;
 
-    bool empty() const { return messages.empty() && proposals.empty() && changes.empty() && !successor; }
+    bool empty() const { return messages.empty() && proposals.empty() && changes.empty() && !successor && !written; }
   };
 
   ReplicatedLog(const LogOptions& options, LogObserver& observer, std::unique_ptr<RaftServer> server)
@@ -119,12 +122,15 @@ class ReplicatedLog {
   void publish();
   void loop();
   void end(const std::string& why);
-  static std::uint64_t now_ms();
+  void write(const DiskWrite& work);
+  std::uint64_t now_ms();
 
   const LogOptions options_;
   LogObserver& observer_;
   std::unique_ptr<RaftServer> server_;  // used by the thread alone while it runs
   LogIdentity identity_;
+  std::chrono::steady_clock::time_point clock_read_ = std::chrono::steady_clock::now();
+  std::chrono::nanoseconds running_time_{0};
 
   mutable std::mutex mutex_;
   std::condition_variable woken_;
@@ -132,8 +138,10 @@ class ReplicatedLog {
   State state_ = State::Idle;
   std::vector<Voter> voters_;
   Leadership leadership_;
+  LogStatus status_;
   std::string stopped_ = "the cluster's log is not started";  // why nothing is done, while not running
 
+  SerialThread disk_;
   std::thread thread_;
 };
 

@@ -32,6 +32,7 @@ class Chaos {
 
   void run(int events) {
     for (int i = 0; i < events; ++i) {
+      if (cluster_.simulates_disks && below(5) == 0) change_partial_fault();
       event();
       cluster_.run_for(below(40));
     }
@@ -53,6 +54,14 @@ class Chaos {
     } else {
       cluster_.restart(node);
     }
+  }
+
+  void change_partial_fault() {
+    LogCluster::Node& node = cluster_[below(cluster_.nodes().size())];
+    node.disk = below(4) == 0 ? static_cast<LogCluster::Disk>(below(3)) : LogCluster::Disk::Working;
+    node.sync_ms = below(below(4) == 0 ? 300 : 20);
+    node.unreachable.clear();
+    if (below(5) == 0) node.unreachable.insert(below(cluster_.nodes().size()));
   }
 
   void part() {
@@ -127,6 +136,9 @@ void calm_down(LogCluster& cluster) {
   cluster.set_network({});
   for (std::size_t i = 0; i < cluster.nodes().size(); ++i) {
     cluster[i].group = 0;
+    cluster[i].unreachable.clear();
+    cluster[i].disk = LogCluster::Disk::Working;
+    cluster[i].sync_ms = 0;
     if (!cluster[i].server) cluster.restart(i);
   }
 }
@@ -159,6 +171,7 @@ TEST_CASE("three members agree whatever is lost, cut off or killed") {
   std::size_t applied = 0;
   with_seeds(100, [&](std::uint64_t seed) {
     LogCluster cluster(seed);
+    cluster.simulates_disks = seed % 3 != 0;
     if (seed % 2 == 0) cluster.options.entries_per_message_bytes = 30;  // two or three
     cluster.make(3);
     Chaos(cluster, seed).run(300);
@@ -173,6 +186,7 @@ TEST_CASE("three members agree whatever is lost, cut off or killed") {
 TEST_CASE("five members agree while snapshots are taken and sent all the time") {
   with_seeds(40, [&](std::uint64_t seed) {
     LogCluster cluster(seed);
+    cluster.simulates_disks = seed % 3 != 0;
     cluster.options.snapshot_every_entries = 5;
     cluster.options.kept_entries = 3;
     cluster.make(5);
@@ -188,6 +202,7 @@ TEST_CASE("members agree while they come and go") {
   SUBCASE("with what they have") { directory = Directory::Kept; }
   with_seeds(100, [&](std::uint64_t seed) {
     LogCluster cluster(seed);
+    cluster.simulates_disks = seed % 3 != 0;
     cluster.options.snapshot_every_entries = 7;
     cluster.options.kept_entries = 2;
     cluster.options.catch_up = Duration(300);

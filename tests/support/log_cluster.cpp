@@ -96,7 +96,14 @@ void LogCluster::open(std::size_t node) {
   nodes_[node].leadership = {};
 }
 
-void LogCluster::start(std::size_t node) { nodes_[node].server->start(now_ms_).or_throw(); }
+void LogCluster::start(std::size_t node) {
+  nodes_[node].server->start(now_ms_).or_throw();
+  if (!simulates_disks) return;
+  nodes_[node].server->write_through([this, node](DiskWrite write) {
+    nodes_[node].pending_write = std::move(write);
+    nodes_[node].write_begun_ms = now_ms_;
+  });
+}
 
 void LogCluster::bootstrap(std::size_t node) {
   nodes_[node].server->bootstrap().or_throw();
@@ -123,7 +130,10 @@ void LogCluster::make(std::size_t nodes) {
   }
 }
 
-void LogCluster::kill(std::size_t node) { nodes_[node].server.reset(); }
+void LogCluster::kill(std::size_t node) {
+  if (const DiskWrite write = std::exchange(nodes_[node].pending_write, nullptr); write && chance() < 0.5) write().or_throw();
+  nodes_[node].server.reset();
+}
 
 void LogCluster::restart(std::size_t node) {
   open(node);
@@ -141,7 +151,7 @@ void LogCluster::sent(std::size_t from, const Voter& to, Bytes message) {
   });
   if (found == nodes_.end()) return;
   const auto receiver = static_cast<std::size_t>(found - nodes_.begin());
-  if (nodes_[from].group != found->group || chance() < network_.drop) return;
+  if (nodes_[from].group != found->group || nodes_[from].unreachable.contains(receiver) || chance() < network_.drop) return;
   const int copies = chance() < network_.duplicate ? 2 : 1;
   for (int i = 0; i < copies; ++i) {
     const auto delay = std::uniform_int_distribution<std::uint64_t>(0, static_cast<std::uint64_t>(network_.longest_delay_ms))(random_);
@@ -171,6 +181,11 @@ void LogCluster::led(std::size_t node, const Leadership& leadership) {
 
 void LogCluster::step() {
   ++now_ms_;
+  for (Node& node : nodes_) {
+    if (!node.pending_write || node.disk == Disk::Hung || now_ms_ < node.write_begun_ms + node.sync_ms) continue;
+    const DiskWrite write = std::exchange(node.pending_write, nullptr);
+    node.server->written(now_ms_, node.disk == Disk::Full ? Error{"the disk is full"} : write());
+  }
   while (!letters_.empty() && letters_.begin()->first <= now_ms_) {
     // Of those that are due at the same time any may be first.
     const auto due = letters_.count(letters_.begin()->first);

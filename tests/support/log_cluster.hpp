@@ -34,6 +34,8 @@ struct Network {
 
 class LogCluster {
  public:
+  enum class Disk : std::uint8_t { Working, Full, Hung };
+
   struct Node {
     std::filesystem::path directory;
     std::uint64_t id = 0;
@@ -44,6 +46,12 @@ class LogCluster {
     std::vector<std::string> restored;             // how often and with what size, for tests of snapshots
     Leadership leadership;
     int group = 0;  // nodes of different groups do not reach each other
+    std::set<std::size_t> unreachable;  // the nodes to which this one's messages are lost
+    // With simulates_disks:
+    Disk disk = Disk::Working;
+    std::uint64_t sync_ms = 0;
+    DiskWrite pending_write;
+    std::uint64_t write_begun_ms = 0;
   };
 
   struct Proposed {
@@ -54,6 +62,7 @@ class LogCluster {
   explicit LogCluster(std::uint64_t seed, Network network = {});
 
   LogOptions options;  // directory and address are set per node
+  bool simulates_disks = false;  // whether writes take time and can fail; a write in progress may or may not survive a kill
 
   /// Makes a node with an empty directory, and opens it.
   std::size_t add_node();

@@ -187,11 +187,11 @@ void ClusterLog::leadership(const Leadership& now) {
   caf::anon_send(coordinator_, leads);
 }
 
-void ClusterLog::failed(const std::string& why) {
-  options_.services->log(NodeServices::Level::Error, "the cluster's log has failed on this node: " + why);
-  const message::Leads nobody{0, "", 0, false};
-  caf::anon_send(node_, nobody);
-  caf::anon_send(coordinator_, nobody);
+void ClusterLog::report(const LogStatus& status) {
+  for (const LogWarnings::Line& line : warnings_.update(status))
+    options_.services->log(line.is_problem ? NodeServices::Level::Warning : NodeServices::Level::Info, line.text);
 }
+
+void ClusterLog::failed(const std::string& why) { options_.services->fail_node("the cluster's log cannot continue: " + why); }
 
 }  // namespace weir

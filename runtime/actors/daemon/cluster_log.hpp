@@ -20,6 +20,7 @@
 
 #include <weir/actors/coordinator_actor.hpp>
 #include <weir/actors/node_services.hpp>
+#include <weir/consensus/log_warnings.hpp>
 #include <weir/consensus/replicated_log.hpp>
 
 namespace weir {
@@ -72,6 +73,7 @@ class ClusterLog final : public LogTransport, public LogObserver {
   std::vector<std::byte> snapshot() override;
   void restore(std::span<const std::byte> state) override;
   void leadership(const Leadership& now) override;
+  void report(const LogStatus& status) override;
   void failed(const std::string& why) override;
 
  private:
@@ -90,6 +92,7 @@ class ClusterLog final : public LogTransport, public LogObserver {
   std::atomic<std::uint64_t> asked_to_lead_{0};  // the last one
   std::mutex starting_;   // guards started_
   bool started_ = false;
+  LogWarnings warnings_;  // of the log's thread
   ClusterState state_;    // of the log's thread: after all that was applied
 };
 

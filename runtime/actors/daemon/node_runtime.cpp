@@ -101,7 +101,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   };
   const auto join = [log, eligible, services = options.services](const std::string& cluster) {
     if (!eligible) return;
-    if (const auto joined = log->start_in(cluster); !joined) services->log(NodeServices::Level::Error, joined.error().message);
+    if (const auto joined = log->start_in(cluster); !joined) services->fail_node(joined.error().message);
   };
   node.joined = join;
   node.staying = [log](std::set<std::uint64_t> voters) { log->note_staying(std::move(voters)); };

@@ -80,6 +80,8 @@ class NodeServices {
 
   /// The daemon hands over what runs here and ends, as when its process is told to.
   virtual void end_node() = 0;
+  /// Logs the reason. A daemon then exits at once with a failure status, and its workers with it.
+  virtual void fail_node(const std::string& why) { log(Level::Error, why); }
 
   /// From now on the daemon's log has lines of this level and above: debug, info, warning, error.
   virtual void set_log_level(const std::string& level) = 0;

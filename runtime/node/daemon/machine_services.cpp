@@ -66,6 +66,11 @@ void MachineServices::end_node() {
   if (!told_to_end_.exchange(true)) ::kill(::getpid(), SIGTERM);
 }
 
+void MachineServices::fail_node(const std::string& why) {
+  options_.log->error("this node exits: {}", why);
+  std::_Exit(EXIT_FAILURE);
+}
+
 void MachineServices::set_log_level(const std::string& level) {
   options_.log->set_level(spdlog::level::from_str(level));
   options_.log->info("the log level is now {}", level);

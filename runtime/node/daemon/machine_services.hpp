@@ -51,6 +51,7 @@ class MachineServices final : public NodeServices {
   wire::RecentLines recent_lines(JobId job, std::uint32_t most) override { return recent_.lines(job, most); }
   std::optional<api::MachineInfo> machine() override { return machine_.latest(); }
   void end_node() override;
+  void fail_node(const std::string& why) override;
   void set_log_level(const std::string& level) override;
   void log(Level level, const std::string& line) override;
   void log_job(Level level, const JobLogLine& line) override;

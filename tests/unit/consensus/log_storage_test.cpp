@@ -28,9 +28,7 @@ std::unique_ptr<LogStorage> open(const TemporaryDirectory& directory) { return L
 std::unique_ptr<LogStorage> begun(const TemporaryDirectory& directory) {
   auto storage = open(directory);
   storage->begin(99, kMembers).or_throw();
-  storage->load().or_throw();
-  storage->set_vote({2, 7}).or_throw();
-  storage->append(std::vector{command(1, "first command"), command(2, "second command"), command(2, "third command")}).or_throw();
+  storage->save({{2, 7}, 2, {command(1, "first command"), command(2, "second command"), command(2, "third command")}}).or_throw();
   return storage;
 }
 
@@ -73,18 +71,14 @@ TEST_CASE("what was stored is there after a restart") {
   REQUIRE(log.entries.size() == 4);
   CHECK(log.entries[0] == LogEntry{1, EntryKind::Members, kMembers});
   CHECK(log.entries[3] == command(2, "third command"));
-  CHECK(storage->last_index() == 4);
-  CHECK(storage->term_of(2).or_throw() == 1);
-  CHECK_FALSE(storage->term_of(5).or_throw().has_value());
+  CHECK(log.last_index() == 4);
+  CHECK(log.term_of(2) == 1);
+  CHECK(log.term_of(5) == 0);
 }
 
 TEST_CASE("entries are removed from the end, and new ones take their place") {
   const TemporaryDirectory directory;
-  {
-    auto storage = begun(directory);
-    storage->truncate(3).or_throw();
-    storage->append(std::vector{command(2, "another")}).or_throw();
-  }
+  begun(directory)->save({{2, 7}, 3, {command(2, "another")}}).or_throw();
   const StoredLog log = open(directory)->load().or_throw();
   REQUIRE(log.entries.size() == 3);
   CHECK(log.entries[2] == command(2, "another"));
@@ -93,12 +87,7 @@ TEST_CASE("entries are removed from the end, and new ones take their place") {
 TEST_CASE("a snapshot replaces the entries before it, but for those that are kept") {
   const TemporaryDirectory directory;
   const LogSnapshot snapshot{.index = 3, .term = 2, .members_index = 1, .members = kMembers, .content = bytes_of("state")};
-  {
-    auto storage = begun(directory);
-    storage->compact(snapshot, 1).or_throw();
-    CHECK(storage->snapshot().or_throw() == snapshot);
-    CHECK_FALSE(storage->term_of(2).or_throw().has_value());
-  }
+  begun(directory)->save({.vote = {2, 7}, .from = 5, .snapshot = snapshot, .first_kept = 3}).or_throw();
   const StoredLog log = open(directory)->load().or_throw();
   CHECK(log.snapshot == snapshot);
   CHECK(log.first_index == 3);
@@ -107,25 +96,20 @@ TEST_CASE("a snapshot replaces the entries before it, but for those that are kep
 
 TEST_CASE("another member's snapshot replaces everything") {
   const TemporaryDirectory directory;
-  {
-    auto storage = begun(directory);
-    storage->replace({.index = 10, .term = 2, .members_index = 1, .members = kMembers, .content = {}}).or_throw();
-    CHECK(storage->last_index() == 10);
-    CHECK(storage->term_of(10).or_throw() == 2);
-    storage->append(std::vector{command(2, "eleventh")}).or_throw();
-  }
+  const LogSnapshot snapshot{.index = 10, .term = 2, .members_index = 1, .members = kMembers};
+  begun(directory)->save({.vote = {2, 7}, .from = 11, .entries = {command(2, "eleventh")}, .snapshot = snapshot, .first_kept = 11}).or_throw();
   auto storage = open(directory);
   const StoredLog log = storage->load().or_throw();
   CHECK(log.first_index == 11);
   CHECK(log.entries.size() == 1);
-  CHECK(storage->term_of(10).or_throw() == 2);
-  CHECK_FALSE(storage->term_of(9).or_throw().has_value());
+  CHECK(log.term_of(10) == 2);
+  CHECK(log.term_of(9) == 0);
 }
 
 TEST_CASE("a damaged entry, snapshot or vote is told, with what to do") {
   const TemporaryDirectory directory;
   const LogSnapshot snapshot{.index = 2, .term = 1, .members_index = 1, .members = kMembers, .content = bytes_of("the whole state")};
-  begun(directory)->compact(snapshot, 5).or_throw();
+  begun(directory)->save({.vote = {2, 7}, .from = 5, .snapshot = snapshot}).or_throw();
   const auto file = directory / "log" / "data.mdb";
 
   const auto told = [&](const std::string& text) {
@@ -156,5 +140,5 @@ TEST_CASE("nothing is kept in a directory that was removed meanwhile") {
   const TemporaryDirectory directory;
   auto storage = begun(directory);
   std::filesystem::remove_all(directory / "log");
-  CHECK_FALSE(storage->append(std::vector{command(2, "lost")}).ok());
+  CHECK_FALSE(storage->save({{2, 7}, 5, {command(2, "lost")}}).ok());
 }

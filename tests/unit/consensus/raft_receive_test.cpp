@@ -49,7 +49,7 @@ class OneMember {
     auto storage = LogStorage::open(file().parent_path()).or_throw();
     self = storage->identity().self;
     storage->begin(kCluster, encode_configuration(voters(others))).or_throw();
-    storage->set_vote({.term = term}).or_throw();
+    storage->save({.vote = {.term = term}, .from = 2}).or_throw();
   }
 
   void start() {
@@ -136,29 +136,58 @@ TEST_CASE("a change of members that another member's snapshot took away is not w
   CHECK(member.state.snapshots > 0);
 }
 
-TEST_CASE("what finds no room on the disk is not acknowledged, and the member stops") {
+TEST_CASE("entries and snapshots are acknowledged only once the disk has room for them") {
   OneMember member;
   member.start();
+  const auto acknowledged = [&] {
+    std::uint64_t highest = 0;
+    for (const LogMessage& message : member.sent.messages) {
+      if (const auto* result = std::get_if<AppendResult>(&message.body)) highest = std::max(highest, result->last_index);
+    }
+    return highest;
+  };
   SUBCASE("entries") {
     const FullDisk full(member.file());
-    member.hear(101, 1, AppendEntries{.previous_index = 1, .previous_term = 1, .committed = 2,
+    member.hear(101, 1, AppendEntries{.previous_index = 1, .previous_term = 1, .committed = 1,
                                       .entries = {command(1, std::string(kLargeBytes, 'x')), command(1, "y")}});
   }
   SUBCASE("a snapshot") {
     const FullDisk full(member.file());
-    member.hear(101, 1, InstallSnapshot{{.index = 7, .term = 1, .members_index = 1,
+    member.hear(101, 1, InstallSnapshot{{.index = 3, .term = 1, .members_index = 1,
                                          .members = encode_configuration(member.voters({101, 102})), .content = Bytes(kLargeBytes)}});
   }
-  CHECK_FALSE(member.server->running());
-  CHECK(member.state.failure == "cannot write " + member.file().string() + ": the disk is full; free some space");
-  CHECK(member.sent.messages.empty());
-  CHECK(member.state.commands.empty());
-  CHECK(member.state.restored == "nothing");
+  member.hear(101, 1, AppendEntries{.previous_index = 3, .previous_term = 1, .committed = 1, .entries = {}});
+  CHECK(acknowledged() <= 1);
+  CHECK(member.server->status().state == LogStatus::State::Failed);
+  CHECK(member.server->status().failure == "cannot write " + member.file().string() + ": the disk is full; free some space");
+  member.server->tick(1002);
+  CHECK(acknowledged() == 3);
+  CHECK(member.server->status().state == LogStatus::State::Follower);
+  CHECK(member.state.failure.empty());
   member.server.reset();
   member.start();
-  CHECK(member.server->running());
-  member.hear(101, 1, AppendEntries{.previous_index = 1, .previous_term = 1, .committed = 2, .entries = {command(1, "z")}});
-  CHECK(member.state.commands == std::vector<std::string>{"z"});
+  CHECK(member.server->status().last_index == 3);
+}
+
+TEST_CASE("a vote is neither sent nor counted before it is on disk") {
+  OneMember member;
+  member.start();
+  DiskWrite pending;
+  member.server->write_through([&](DiskWrite write) { pending = std::move(write); });
+  SUBCASE("for another member") {
+    member.hear(101, 2, RequestVote{.last_index = 1, .last_term = 1});
+    CHECK(member.sent.messages.empty());
+    member.server->written(3, pending());
+    CHECK(std::get<VoteResult>(member.sent.messages.at(0).body).granted);
+  }
+  SUBCASE("for the member itself") {
+    member.server->tick(3000);
+    member.hear(101, 2, VoteResult{.granted = true, .pre_vote = true});
+    member.hear(101, 2, VoteResult{.granted = true});
+    CHECK(member.server->leadership().standing == Standing::Follower);
+    member.server->written(3001, pending());
+    CHECK(member.server->leadership().standing == Standing::Elected);
+  }
 }
 
 TEST_CASE("a snapshot of the own log that finds no room is taken later") {
