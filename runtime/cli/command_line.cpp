@@ -37,7 +37,7 @@ std::vector<CommandGroup> command_groups(const CLI::App& app) {
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job",
        {"upgrade", "rebuild", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
-      {"Manage the cluster", {"node", "nodes", "drain", "log", "restore", "token", "cert"}},
+      {"Manage the cluster", {"node", "nodes", "drain", "log", "restore", "recover", "token", "cert"}},
       {"Other", {}}};
   for (const std::string& name : command_names(app)) {
     const auto lists = [&](const CommandGroup& group) { return std::ranges::find(group.names, name) != group.names.end(); };
@@ -205,6 +205,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_change_commands(app, invocation);
   add_node_list_command(app, invocation);
   add_restore_command(app, invocation);
+  add_recover_command(app);
   add_token_command(app, invocation);
   add_cert_command(app, invocation);
   add_completion_command(app, invocation);

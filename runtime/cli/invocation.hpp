@@ -93,6 +93,7 @@ void add_top_command(CLI::App& app, Invocation& invocation);
 void add_query_command(CLI::App& app, Invocation& invocation);
 void add_cert_command(CLI::App& app, Invocation& invocation);
 void add_restore_command(CLI::App& app, Invocation& invocation);
+void add_recover_command(CLI::App& app);
 void add_version_command(CLI::App& app, Invocation& invocation);
 void add_completion_command(CLI::App& app, Invocation& invocation);
 

@@ -17,7 +17,8 @@ std::vector<LogWarnings::Line> LogWarnings::update(const LogStatus& status) {
   constexpr std::uint64_t kFastSyncs = 20;  // in a row, so that an erratic disk is reported once
   std::vector<Line> lines;
   if (const bool failed = !status.failure.empty(); std::exchange(failed_, failed) != failed)
-    lines.push_back({failed, failed ? log_disk_problem(status) + "; it resumes when a write succeeds" : "the cluster's log has resumed on this node"});
+    lines.push_back(
+        {failed, failed ? log_disk_problem(status) + "; it resumes when a write succeeds" : "the cluster's log has resumed on this node"});
   if (status.slow() && !failed_) {
     if (!last_slow_sync_) lines.push_back({true, log_disk_problem(status)});
     last_slow_sync_ = status.syncs;
@@ -29,7 +30,8 @@ std::vector<LogWarnings::Line> LogWarnings::update(const LogStatus& status) {
   for (const VoterProgress& progress : status.voters) {
     if (!progress.replicating) stalled_voters_.insert(progress.voter.id);
     if (before.contains(progress.voter.id) != progress.replicating) continue;
-    const char* what = progress.replicating ? " replicates the cluster's log again" : " does not replicate the cluster's log; check that node and its disk";
+    const char* what = progress.replicating ? " replicates the cluster's log again"
+                                            : " does not replicate the cluster's log; check that node and its disk";
     lines.push_back({!progress.replicating, "the voter at " + progress.voter.address + what});
   }
   return lines;

@@ -15,7 +15,8 @@ class LogWriter {
  public:
   LogWriter() = default;
   LogWriter(const StoredLog& on_disk, Duration retry_delay)
-      : retry_ms_(static_cast<std::uint64_t>(retry_delay.count())), durable_{on_disk.vote, on_disk.last_index(), on_disk.snapshot_index()} {}
+      : retry_ms_(static_cast<std::uint64_t>(retry_delay.count())),
+        durable_{on_disk.vote, on_disk.last_index(), on_disk.snapshot_index()} {}
 
   /// The entries from this index on have changed in memory.
   void changed_from(std::uint64_t index);

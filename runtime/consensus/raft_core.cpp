@@ -35,7 +35,12 @@ std::vector<raft_entry> batch_of(std::span<const LogEntry> entries) {
 }  // namespace
 
 RaftCore::RaftCore(const LogOptions& options, Start start)
-    : options_(options), self_(start.self), seed_(start.seed), now_ms_(start.now_ms), log_(std::move(start.log)), raft_(nullptr, destroy_raft) {
+    : options_(options),
+      self_(start.self),
+      seed_(start.seed),
+      now_ms_(start.now_ms),
+      log_(std::move(start.log)),
+      raft_(nullptr, destroy_raft) {
   // libraft: the only voter elects itself in its current term, in which another member may have led.
   const auto newest = log_.configuration_at(log_.last_index());
   if (!newest.members.empty() && is_only_voter(decode_configuration(newest.members).or_throw())) log_.vote = {term() + 1, self_};
@@ -56,7 +61,8 @@ void RaftCore::start() {
   raft_snapshot_metadata snapshot = log_.snapshot ? to_raft_metadata(*log_.snapshot) : raft_snapshot_metadata{};
   std::vector<raft_entry> entries = to_raft_entries(log_.entries);
   raft_event event = event_of(RAFT_START);
-  event.start = {term(), log_.vote.candidate, log_.snapshot ? &snapshot : nullptr, log_.first_index, entries.data(), static_cast<unsigned>(entries.size())};
+  event.start = {term(),           log_.vote.candidate, log_.snapshot ? &snapshot : nullptr,
+                 log_.first_index, entries.data(),      static_cast<unsigned>(entries.size())};
   step(event);
 }
 
@@ -70,7 +76,8 @@ void RaftCore::step(raft_event& event) {
   if ((update.flags & RAFT_UPDATE_SNAPSHOT) != 0) raft_configuration_close(&update.snapshot.metadata.configuration);
   if ((update.flags & RAFT_UPDATE_ENTRIES) != 0) take_entries(update);
   for (const raft_message& message : std::span(update.messages.batch, update.messages.n)) {
-    output_.messages.push_back({{message.server_id, message.server_address}, from_raft_message(message, log_, options_.entries_per_message_bytes)});
+    output_.messages.push_back(
+        {{message.server_id, message.server_address}, from_raft_message(message, log_, options_.entries_per_message_bytes)});
   }
   if ((update.flags & RAFT_UPDATE_ENTRIES) != 0 && raft_->configuration_uncommitted_index >= update.entries.index) {
     // libraft: a new configuration gets the index of its message's first entry, and its predecessor is forgotten unless it is known to be
@@ -200,7 +207,8 @@ bool RaftCore::on(LogMessage& message, AppendResult& result) {
     // libraft: TimeoutNow is sent only once, possibly before the successor has stored the whole log.
     raft_->leader_state.transferring = false;
     // A new member that makes progress is fast enough, even if each of its syncs exceeds the election timeout.
-    if (message.from == raft_->leader_state.promotee_id && result.rejected == 0 && result.last_index > match) raft_->leader_state.round_start = now_ms_;
+    if (message.from == raft_->leader_state.promotee_id && result.rejected == 0 && result.last_index > match)
+      raft_->leader_state.round_start = now_ms_;
   }
   deliver(message);
   return true;
@@ -271,7 +279,9 @@ void RaftCore::catch_up(std::uint64_t id) {
 }
 
 void RaftCore::transfer(std::uint64_t id) {
-  const auto may_lead = [&](const Member& member) { return member.role == Role::Voter && member.id != self_ && (id == 0 || member.id == id); };
+  const auto may_lead = [&](const Member& member) {
+    return member.role == Role::Voter && member.id != self_ && (id == 0 || member.id == id);
+  };
   if (std::ranges::none_of(members(), may_lead)) return;
   raft_event event = event_of(RAFT_TRANSFER);
   event.transfer = {id};
@@ -295,7 +305,8 @@ std::vector<Member> RaftCore::members() const {
 }
 
 bool RaftCore::is_only_voter(const std::vector<Member>& members) const {
-  return std::ranges::count(members, Role::Voter, &Member::role) == 1 && std::ranges::find(members, Role::Voter, &Member::role)->id == self_;
+  return std::ranges::count(members, Role::Voter, &Member::role) == 1 &&
+         std::ranges::find(members, Role::Voter, &Member::role)->id == self_;
 }
 
 std::optional<Voter> RaftCore::leader() const {

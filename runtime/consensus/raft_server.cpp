@@ -32,11 +32,7 @@ Result<void> check_options(const LogOptions& options) {
 
 RaftServer::RaftServer(LogOptions options, LogTransport& transport, LogObserver& observer, std::uint64_t seed,
                        std::unique_ptr<LogStorage> storage)
-    : options_(std::move(options)),
-      transport_(transport),
-      observer_(observer),
-      seed_(seed),
-      storage_(std::move(storage)) {}
+    : options_(std::move(options)), transport_(transport), observer_(observer), seed_(seed), storage_(std::move(storage)) {}
 
 RaftServer::~RaftServer() = default;
 
@@ -71,7 +67,8 @@ Result<void> RaftServer::start(std::uint64_t now_ms) {
   auto log = storage_->load();
   if (!log.ok()) return log.error();
   writer_ = LogWriter(*log, options_.election_timeout);
-  core_ = std::make_unique<RaftCore>(options_, RaftCore::Start{identity().self, std::move(log).value(), now_ms, static_cast<unsigned>(seed_)});
+  core_ =
+      std::make_unique<RaftCore>(options_, RaftCore::Start{identity().self, std::move(log).value(), now_ms, static_cast<unsigned>(seed_)});
   step(now_ms, [] {});
   return running() ? Result<void>() : Error{stopped_};
 }
@@ -92,7 +89,8 @@ void RaftServer::step(std::uint64_t now_ms, const std::function<void()>& event) 
 void RaftServer::settle() {
   do {
     // This comes first, because another leader's entries may have replaced the proposed ones.
-    if (!core_->is_leader()) answer_open_proposals({Fate::Unknown, "this member lost the leadership before it knew that the command is committed"});
+    if (!core_->is_leader())
+      answer_open_proposals({Fate::Unknown, "this member lost the leadership before it knew that the command is committed"});
     // A leader learns what is committed by committing an entry of its own term (the Raft paper, section 8).
     if (core_->is_leader() && core_->log().term_of(core_->log().last_index()) != core_->term())
       core_->submit({{core_->term(), EntryKind::Barrier, Bytes(kBarrierBytes)}});
@@ -139,7 +137,8 @@ bool RaftServer::accept(LogMessage message) {
 
 void RaftServer::send(RaftCore::Outgoing outgoing) {
   LogMessage& message = outgoing.message;
-  if (const auto* vote = std::get_if<VoteResult>(&message.body); vote != nullptr && vote->granted && !vote->pre_vote && !is_vote_durable()) {
+  if (const auto* vote = std::get_if<VoteResult>(&message.body);
+      vote != nullptr && vote->granted && !vote->pre_vote && !is_vote_durable()) {
     unsent_vote_ = std::move(outgoing);
     return;
   }
@@ -211,7 +210,8 @@ void RaftServer::tick(std::uint64_t now_ms) {
     watch_.heard(identity().self, sync_time(), now_ms_);
     watch_.update(*core_, now_ms_);
     const bool should_resign = !writer_.failure().empty() || watch_.is_leader_stalled();
-    if (const auto successor = watch_.ahead_of_leader(); successor && should_resign && !core_->is_transferring()) core_->transfer(*successor);
+    if (const auto successor = watch_.ahead_of_leader(); successor && should_resign && !core_->is_transferring())
+      core_->transfer(*successor);
   });
 }
 
@@ -222,7 +222,8 @@ std::string RaftServer::refusal_of(const Proposal& proposal) const {
   if (standing() == Standing::Elected) return "this member was just elected and has not caught up with the log yet";
   if (core_->is_transferring()) return "the cluster is changing its leader; try again";
   if (proposal.command.size() > options_.max_command_bytes)
-    return "the command has " + std::to_string(proposal.command.size()) + " bytes, at most " + std::to_string(options_.max_command_bytes) + " are allowed";
+    return "the command has " + std::to_string(proposal.command.size()) + " bytes, at most " + std::to_string(options_.max_command_bytes) +
+           " are allowed";
   return writer_.is_durable(core_->log()) ? "" : writer_.failure();
 }
 

@@ -46,7 +46,8 @@ std::optional<Outcome> VoterChanges::step_addition(RaftCore& core, Change& chang
   const std::string name = "member " + std::to_string(voter.id);
   std::vector<Member> all = core.members();
   if (const auto known = std::ranges::find(all, voter.id, &Member::id); known != all.end()) {
-    if (known->address != voter.address) return refused(name + " has address " + known->address + ", not " + voter.address + ": remove it first");
+    if (known->address != voter.address)
+      return refused(name + " has address " + known->address + ", not " + voter.address + ": remove it first");
     if (known->role == Role::Voter) return Outcome();
     if (core.has_caught_up(voter.id)) {
       known->role = Role::Voter;
@@ -57,11 +58,13 @@ std::optional<Outcome> VoterChanges::step_addition(RaftCore& core, Change& chang
     return std::nullopt;
   }
   if (change.catching_up)
-    return refused(name + " at " + voter.address + " did not catch up with the log in time: check that it is running and reachable, then add it again");
+    return refused(name + " at " + voter.address +
+                   " did not catch up with the log in time: check that it is running and reachable, then add it again");
   if (voter.id == 0 || voter.address.empty() || voter.address.size() > kLongestAddress || voter.address.find('\0') != std::string::npos)
     return refused("a voter needs a nonzero id and an address of 1 to 512 bytes");
   if (const auto same = std::ranges::find(all, voter.address, &Member::address); same != all.end()) {
-    if (same->role == Role::Voter) return refused(voter.address + " is the address of voter " + std::to_string(same->id) + ": remove it first");
+    if (same->role == Role::Voter)
+      return refused(voter.address + " is the address of voter " + std::to_string(same->id) + ": remove it first");
     return step_removal(core, same->id);  // it was never promoted, and has been replaced
   }
   if (all.size() >= kMostMembers) return refused("the cluster has " + std::to_string(all.size()) + " members already");

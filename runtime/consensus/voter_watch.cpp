@@ -26,7 +26,8 @@ void VoterWatch::update(const RaftCore& core, std::uint64_t now_ms) {
   if (!core.is_leader()) return;
   for (const Member& member : core.members()) {
     if (member.role != Role::Voter) continue;
-    Watched& voter = voters_[member.id] = before.contains(member.id) ? before.at(member.id) : Watched{{{member.id, member.address}}, now_ms, now_ms};
+    Watched& voter = voters_[member.id] =
+        before.contains(member.id) ? before.at(member.id) : Watched{{{member.id, member.address}}, now_ms, now_ms};
     const std::uint64_t match = core.match_index(member.id);
     if (std::exchange(voter.progress.match_index, match) != match || match == core.log().last_index()) voter.advanced_ms = now_ms;
     voter.progress.silence = Duration(now_ms - voter.heard_ms);
@@ -54,6 +55,8 @@ std::optional<std::uint64_t> VoterWatch::ahead_of_leader() const {
   return best == nullptr ? std::nullopt : std::optional(best->voter.id);
 }
 
-bool VoterWatch::is_leader_stalled() const { return !voters_.empty() && Duration(now_ms_ - leader_kept_up_ms_) >= kLeaderStallTimeouts * timeout_; }
+bool VoterWatch::is_leader_stalled() const {
+  return !voters_.empty() && Duration(now_ms_ - leader_kept_up_ms_) >= kLeaderStallTimeouts * timeout_;
+}
 
 }  // namespace weir

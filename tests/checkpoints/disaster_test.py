@@ -195,6 +195,25 @@ class Disasters(DisasterTest):
         self.await_upload(1)
         self.assertEqual([job["status"] for job in self.restore("--dry-run")["jobs"]], ["running"])
 
+    def test_a_cluster_continues_its_jobs_and_its_backup_after_weir_recover(self):
+        self.new_cluster(1)
+        self.await_upload(self.submit("admin", TICKS + "SELECT COUNT(*) FROM ticks;"))
+        recover = ("recover", "--data", str(self.disk_of(0)))
+        self.assertIn("is in use by process", self.weir(*recover, "--force", status=1))
+        self.assertIn("has no cluster log", self.weir("recover", "--data", "nowhere", status=1))
+        self.kill(self.nodes[0])
+        log = self.disk_of(0) / "log/data.mdb"
+        before = log.read_bytes()
+        self.assertRegex(self.weir(*recover), "(?s)active.*Nothing was changed")
+        self.assertIn("Nothing was changed", self.weir(*recover, "--rejoin", "1f"))
+        self.assertEqual(log.read_bytes(), before)
+        cluster = re.search(r"--rejoin (\w+)", self.weir(*recover, "--force"))[1]
+        self.assertEqual([copy.read_bytes() for copy in log.parent.glob("data.mdb.*")], [before])
+        self.assertIn("already belongs", self.weir(*recover, "--rejoin", cluster, "--force"))
+        self.start_again(0)
+        self.wait_until(lambda: "running" in self.weir("jobs", status=None), "the job")
+        self.wait_until(lambda: self.upload_of(1).get("checkpoint", 0) > 100_000_000, "an upload with a new number")
+
     def test_lake_tables_fence_a_cluster_that_is_cut_off_from_its_backup(self):
         def rows_of(table):
             return self.weir("sql", "-e", table + "TABLE t;").count("+I[")

@@ -105,7 +105,7 @@ std::shared_ptr<AdminCall> AdminRelay::call_of(const wire::AdminRequest& request
 
 void AdminRelay::no_leader(AdminCall& call) const {
   const std::string missing = without_quotes(who_is_missing_ ? who_is_missing_() : "");
-  const std::string why = missing.empty() ? "; try again" : ": " + missing + "; start the nodes that are down, or try again";
+  const std::string why = missing.empty() ? "; try again" : ": " + missing;
   call.answer(http::kUnavailable, R"({"error":"the cluster has no leader now)" + why + R"("})");
 }
 

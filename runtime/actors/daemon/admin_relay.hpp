@@ -36,7 +36,7 @@ class AdminRelay {
   static constexpr std::size_t kMostHeld = 8;  // each occupies a thread of HTTP's; others are told to try again
   static constexpr Duration kStalled{2000};    // a leader answers a read within milliseconds
 
-  /// Which nodes do not answer that would decide on a leader, for people; empty: none that is known.
+  /// Why there is no leader, and what to do; empty if the reason is unknown.
   using WhoIsMissing = std::function<std::string()>;
 
   explicit AdminRelay(caf::event_based_actor* node, WhoIsMissing who_is_missing = {}) : node_(node), who_is_missing_(std::move(who_is_missing)) {}

@@ -26,7 +26,9 @@ std::vector<std::byte> encode_entry(const LoggedCommand& logged) {
   return entry;
 }
 
-Result<LoggedCommand> decode_entry(std::span<const std::byte> entry) {
+}  // namespace
+
+Result<LoggedCommand> decode_logged_command(std::span<const std::byte> entry) {
   if (entry.size() < kHead) return Error{"an entry of " + std::to_string(entry.size()) + " bytes is too short"};
   LoggedCommand logged;
   std::memcpy(&logged.proposer, entry.data(), 8);
@@ -37,13 +39,11 @@ Result<LoggedCommand> decode_entry(std::span<const std::byte> entry) {
   return logged;
 }
 
-std::string to_hex(std::uint64_t number) {
+std::string cluster_id_text(std::uint64_t number) {
   std::ostringstream text;
   text << std::hex << number;
   return text.str();
 }
-
-}  // namespace
 
 Result<std::unique_ptr<ClusterLog>> ClusterLog::open(const ClusterLogOptions& options) {
   std::unique_ptr<ClusterLog> made(new ClusterLog(options));
@@ -60,7 +60,7 @@ ClusterLog::~ClusterLog() { stop(); }
 
 std::string ClusterLog::cluster() const {
   const auto cluster = log_->cluster();
-  return cluster ? to_hex(*cluster) : "";
+  return cluster ? cluster_id_text(*cluster) : "";
 }
 
 void ClusterLog::meet(caf::actor node, caf::actor coordinator) {
@@ -156,7 +156,7 @@ void ClusterLog::send(const Voter& to, std::vector<std::byte> message) {
 }
 
 void ClusterLog::apply(std::uint64_t, std::span<const std::byte> command) {
-  auto logged = decode_entry(command);
+  auto logged = decode_logged_command(command);
   // Who cannot read what the others can must not go on as if it had not been said: the log ends here.
   if (!logged) throw Failure("the log contains an invalid command: " + logged.error().message);
   (void)state_.apply(logged->command);  // what is refused changes nothing, here and everywhere

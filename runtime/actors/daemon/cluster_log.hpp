@@ -25,6 +25,9 @@
 
 namespace weir {
 
+Result<LoggedCommand> decode_logged_command(std::span<const std::byte> entry);
+std::string cluster_id_text(std::uint64_t number);
+
 struct ClusterLogOptions {
   std::filesystem::path directory;
   std::string address;              // this node's

@@ -11,6 +11,7 @@
 #include <weir/actors/cluster_monitor.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/job_leader.hpp>
+#include <weir/actors/quorum_recovery.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/cluster_view.hpp>
@@ -213,10 +214,10 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       const auto ended = last_seen_.find(job);
       if (const auto progress = upload_progress(job); progress && ended != last_seen_.end()) ended->second.upload = progress->status;
     };
-    backup_ =
-        std::make_unique<ClusterBackup>(backup::BackupContext{*this, *options_.services, post, options_.backup.storage, cipher_,
-                                                              options_.cluster(), term, options_.patience, options_.backup.deletion_delay},
-                                        ClusterBackup::Jobs{live, changed});
+    backup_ = std::make_unique<ClusterBackup>(backup::BackupContext{*this, *options_.services, post, options_.backup.storage, cipher_,
+                                                                    first_cluster_id(state_.entries(), options_.cluster()), term,
+                                                                    options_.patience, options_.backup.deletion_delay},
+                                              ClusterBackup::Jobs{live, changed});
   }
 
   void act_on(const ClusterCommand& logged, const Applied& applied) {

@@ -537,14 +537,18 @@ class Node {
 
   /// Where the votes are not known here, since this node has none, it is who led last.
   std::string who_is_missing() const {
-    std::set<VoterId> heard{options_.self.voter};
+    std::map<std::string, VoterId> up{{options_.self.node.address, options_.self.voter}};
     for (const auto& [node, member] : membership_.members()) {
-      if (member.status == ClusterMember::Status::Up) heard.insert(member.node.voter);
+      if (member.status == ClusterMember::Status::Up) up.emplace(member.node.node.address, member.node.voter);
     }
     const auto voters = options_.voters();
-    if (!voters.empty()) return silent_voters(voters, heard, names_);
+    const std::string missing = missing_voters(voters, up, names_);
+    const std::string disk = options_.log_problem();
+    if (!voters.empty()) return missing + (missing.empty() || disk.empty() ? "" : "; ") + disk;
     const bool known = !leader_.address().empty() && !leader_.here() && peers_.find_at(leader_.address()) == nullptr;
-    return known ? "the last leader, " + name_at(leader_.address(), names_) + ", does not answer" : "";
+    return known
+               ? "the last leader, " + name_at(leader_.address(), names_) + ", does not answer; start the nodes that are down, or try again"
+               : "";
   }
 
   LocalView local_view() const {

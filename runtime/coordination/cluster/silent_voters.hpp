@@ -13,6 +13,10 @@ namespace weir {
 /// had when it got its vote, `names` are of nodes by address.
 std::string silent_voters(const std::map<VoterId, std::string>& voters, const std::set<VoterId>& heard, const std::map<std::string, std::string>& names);
 
+/// Explains a missing leader, with advice; empty if all voters answer. `up` has the voter ids of the nodes that answer, by address.
+std::string missing_voters(const std::map<VoterId, std::string>& voters, const std::map<std::string, VoterId>& up,
+                           const std::map<std::string, std::string>& names);
+
 /// A node as people look for it: "'b' at 10.0.0.2:7070".
 std::string name_at(const std::string& address, const std::map<std::string, std::string>& names);
 

@@ -1,6 +1,7 @@
 #include <weir/node/machine_services.hpp>
 
 #include <csignal>
+#include <cstdlib>
 
 #include <unistd.h>
 

@@ -183,7 +183,7 @@ TEST_CASE("who asks while nobody leads is told which voters do not answer") {
   bench.other_says(kRequest);
   CHECK(
       bench.other_hears<wire::AdminReply>().body ==
-      R"({"error":"the cluster has no leader now: of its 2 voters, these do not answer: 127.0.0.1:7, 127.0.0.1:8; start the nodes that are down, or try again"})");
+      R"({"error":"the cluster has no leader now: of its 2 voters, these do not answer: 127.0.0.1:7, 127.0.0.1:8; start the nodes that are down, or try again; if their data is lost, use 'weir recover'"})");
 }
 
 TEST_CASE("the bundles of the jobs that the leader knows are kept, and those of others may go") {

@@ -97,7 +97,9 @@ TEST_CASE("a snapshot replaces the entries before it, but for those that are kep
 TEST_CASE("another member's snapshot replaces everything") {
   const TemporaryDirectory directory;
   const LogSnapshot snapshot{.index = 10, .term = 2, .members_index = 1, .members = kMembers};
-  begun(directory)->save({.vote = {2, 7}, .from = 11, .entries = {command(2, "eleventh")}, .snapshot = snapshot, .first_kept = 11}).or_throw();
+  begun(directory)
+      ->save({.vote = {2, 7}, .from = 11, .entries = {command(2, "eleventh")}, .snapshot = snapshot, .first_kept = 11})
+      .or_throw();
   auto storage = open(directory);
   const StoredLog log = storage->load().or_throw();
   CHECK(log.first_index == 11);

@@ -148,13 +148,20 @@ TEST_CASE("entries and snapshots are acknowledged only once the disk has room fo
   };
   SUBCASE("entries") {
     const FullDisk full(member.file());
-    member.hear(101, 1, AppendEntries{.previous_index = 1, .previous_term = 1, .committed = 1,
-                                      .entries = {command(1, std::string(kLargeBytes, 'x')), command(1, "y")}});
+    member.hear(101, 1,
+                AppendEntries{.previous_index = 1,
+                              .previous_term = 1,
+                              .committed = 1,
+                              .entries = {command(1, std::string(kLargeBytes, 'x')), command(1, "y")}});
   }
   SUBCASE("a snapshot") {
     const FullDisk full(member.file());
-    member.hear(101, 1, InstallSnapshot{{.index = 3, .term = 1, .members_index = 1,
-                                         .members = encode_configuration(member.voters({101, 102})), .content = Bytes(kLargeBytes)}});
+    member.hear(101, 1,
+                InstallSnapshot{{.index = 3,
+                                 .term = 1,
+                                 .members_index = 1,
+                                 .members = encode_configuration(member.voters({101, 102})),
+                                 .content = Bytes(kLargeBytes)}});
   }
   member.hear(101, 1, AppendEntries{.previous_index = 3, .previous_term = 1, .committed = 1, .entries = {}});
   CHECK(acknowledged() <= 1);

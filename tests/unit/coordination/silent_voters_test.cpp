@@ -19,3 +19,16 @@ TEST_CASE("where all voters answer, or none is known, nobody is named") {
 TEST_CASE("a node without a name of its own is its address") {
   CHECK(name_at("h:1", {{"h:1", "h:1"}}) == "h:1");
 }
+
+TEST_CASE("replaced voters are told from silent ones, and recovery is offered only without a quorum") {
+  const std::map<VoterId, std::string> voters{{1, "h:1"}, {2, "h:2"}, {3, "h:3"}};
+  CHECK(missing_voters(voters, {{"h:1", 1}, {"h:2", 3}, {"moved:2", 2}}, {}).empty());
+  CHECK(missing_voters(voters, {{"h:1", 1}, {"h:2", 2}}, {}) ==
+        "of its 3 voters, these do not answer: h:3; start the nodes that are down, or try again");
+  CHECK(missing_voters(voters, {{"h:1", 1}, {"h:2", 8}}, {}) ==
+        "of its 3 voters, these do not answer: h:3; these were replaced by nodes without their data: h:2; start the nodes that are down, "
+        "or try again; if their data is lost, use 'weir recover'");
+  CHECK(missing_voters(voters, {{"h:1", 1}, {"h:2", 8}, {"h:3", 9}}, {}) ==
+        "of its 3 voters, these were replaced by nodes without their data: h:2, h:3; the quorum is lost, so stop all nodes and run "
+        "'weir recover' on a surviving voter");
+}
