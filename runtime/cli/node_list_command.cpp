@@ -70,6 +70,7 @@ void list(const Invocation& invocation) {
   if (invocation.json) return print_json(json);
   const auto nodes = answer<api::NodeList>(json).nodes;
   const bool has_problems = std::ranges::any_of(nodes, [](const api::NodeInfo& node) { return node.problem.has_value(); });
+  const bool has_zones = std::ranges::any_of(nodes, [](const api::NodeInfo& node) { return node.zone.has_value(); });
   TextTable table({{"NAME"},
                    {"STATUS"},
                    {"ROLE"},
@@ -79,11 +80,12 @@ void list(const Invocation& invocation) {
                    {"HTTP"},
                    {"VERSION"},
                    {"ID"},
+                   {has_zones ? "ZONE" : ""},
                    {has_problems ? "PROBLEM" : ""}});
   for (const api::NodeInfo& node : nodes) {
     const std::string role = node.leader ? "leader" : node.votes.value_or(false) ? "voter" : node.eligible ? "eligible" : "worker";
     table.add({node.name, node.status, role, std::to_string(node.slots), std::to_string(node.slots_used), node.address, node.http,
-               node.version, node.id, node.problem ? node.problem->sentence : ""});
+               node.version, node.id, node.zone.value_or(""), node.problem ? node.problem->sentence : ""});
   }
   std::cout << table.text();
 }

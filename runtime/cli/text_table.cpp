@@ -28,6 +28,7 @@ std::string TextTable::text() const {
   for (const auto& line : lines) {
     std::string row;
     for (std::size_t i = 0; i < line.size(); ++i) {
+      if (i > 0 && widths[i] == 0) continue;  // an optional column without a title or values
       const std::string blanks(widths[i] - text_width(line[i]), ' ');
       row += (i == 0 ? "" : "  ") + (columns_[i].align == Align::Right ? blanks + line[i] : line[i] + blanks);
     }

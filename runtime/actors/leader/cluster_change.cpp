@@ -86,7 +86,7 @@ Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan
   std::set<ClusterNodeId> had = job_.environment.nodes_up();
   had.insert(job.slots.begin(), job.slots.end());
   for (const ClusterNodeId former : job.slots) {
-    const auto keep = keepers(job_.id, former, had, job.spec.replication);
+    const auto keep = job_.keepers_of(former, had);
     request.holders.emplace_back(keep.begin(), keep.end());
   }
   for (std::uint32_t slot = 0; slot < wanted.size(); ++slot) request.wanted[slot] = wanted[slot];

@@ -60,7 +60,8 @@ void CopyRepair::count() {
   census_ = {.manifest = job_.record().manifests.front(),
              .staying = job_.staying(),
              .usable = job_.usable(),
-             .copies = job_.record().spec.replication};
+             .copies = job_.replication(),
+             .zones = job_.environment.zones()};
   encoded_manifest_ = job_.newest_manifest();
   for (const ClusterNodeId node : job_.environment.nodes_up()) ask(node);
 }

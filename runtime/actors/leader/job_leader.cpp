@@ -226,6 +226,7 @@ void JobLeader::run(JobId job) {
 
 /// The cluster remembers it from now on, and only then it may be given work.
 void JobLeader::admit(const NodeAnnouncement& node) {
+  zones_[node.node.id] = node.zone;
   propose(command::AdmitNode{node.node}, [&around = around_](const Logged& applied) {
     if (!applied) around.log(NodeServices::Level::Error, applied.error().message);
   });

@@ -102,6 +102,7 @@ class JobLeader final : private JobRunEnvironment {
   const ClusterState& state() const override { return around_.state(); }
   const NodeAnnouncement& self() const override { return around_.self(); }
   std::vector<PlacementNode> placement_nodes(JobId except) const override;
+  const ZoneLabels& zones() const override { return zones_; }
   std::set<ClusterNodeId> nodes_up() const override;
   std::set<ClusterNodeId> nodes_draining() const override;
   Duration lease() const override { return options_.lease; }
@@ -119,6 +120,7 @@ class JobLeader final : private JobRunEnvironment {
   LeaderSurroundings& around_;
   LeaderOptions options_;
   std::map<JobId, std::unique_ptr<JobRun>> runs_;
+  ZoneLabels zones_;
   std::vector<JobId> ended_;                         // runs to delete once they are not at work any more: their ends are logged
   std::set<JobId> revived_;                          // jobs that had failed, and get a new run when the old one is deleted
   std::map<JobId, Exporting> exporting_;             // jobs that have ended

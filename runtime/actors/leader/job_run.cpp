@@ -286,7 +286,7 @@ void JobRun::start_workers() {
 void JobRun::spread_bundle() {
   const ClusterNodeId owner = job_.workers.size() == 0 ? job_.environment.self().node.id : job_.workers.begin()->node;
   const std::set<ClusterNodeId> up = job_.environment.nodes_up();
-  for (const ClusterNodeId node : keepers(job_.id, owner, job_.staying(), job_.record().spec.replication)) {
+  for (const ClusterNodeId node : job_.keepers_of(owner, job_.staying())) {
     if (job_.workers.on(node) == nullptr) job_.send(node, job_.attempt, wire::KeepBundle{change_.plan().bundle, {up.begin(), up.end()}});
   }
 }

@@ -34,6 +34,8 @@ class JobRunEnvironment {
   virtual std::set<ClusterNodeId> nodes_up() const = 0;
   /// Nodes that are up and draining: they end once nothing runs on them.
   virtual std::set<ClusterNodeId> nodes_draining() const = 0;
+  /// The zones of all nodes that this leader has seen.
+  virtual const ZoneLabels& zones() const = 0;
   /// How long a worker may go on acting on the previous leader's orders.
   virtual Duration lease() const = 0;
   virtual void send(ClusterNodeId node, message::Packet packet) = 0;
@@ -68,6 +70,11 @@ class JobRunContext {
   std::set<ClusterNodeId> staying() const;
   /// The staying nodes that may keep copies of the next checkpoint.
   std::set<ClusterNodeId> usable() const { return failed_disks.usable(staying(), now()); }
+  std::uint32_t replication() const { return replication_factor(record().spec, environment.state()); }
+  /// Returns the nodes of `among` that keep what `node` stores for the job.
+  std::vector<ClusterNodeId> keepers_of(ClusterNodeId node, const std::set<ClusterNodeId>& among) const {
+    return keepers(id, node, among, replication(), environment.zones());
+  }
   std::string node_named(ClusterNodeId node) const;
   /// The nodes that take tasks and can restore the newest checkpoint.
   std::vector<PlacementNode> restoring_nodes() const;

@@ -46,7 +46,7 @@ void PartLayout::trigger(const effect::Trigger& wanted) {
   const bool allows_lists = job_.environment.all_speak(kProtocolOfPartLists);
   for (const AttemptWorker& worker : job_.workers) {
     if (worker.gone) continue;
-    told.trigger.keepers = keepers_[worker.node] = keepers(job_.id, worker.node, usable, job_.record().spec.replication);
+    told.trigger.keepers = keepers_[worker.node] = job_.keepers_of(worker.node, usable);
     if (allows_lists) job_.send(worker.node, job_.attempt, told);
     else job_.send(worker.node, job_.attempt, told.trigger);
   }
@@ -68,7 +68,7 @@ void PartLayout::keep(std::uint32_t retained) {
   const Manifest& manifest = job_.record().manifests.front();
   const std::set<ClusterNodeId> up = job_.environment.nodes_up();
   const bool is_new = manifest.checkpoint == checkpoint_ && manifest.attempt == job_.attempt;
-  const bool saves_little = up.size() <= 2 * std::size_t{job_.record().spec.replication};
+  const bool saves_little = up.size() <= 2 * std::size_t{job_.replication()};
   if (!is_new || saves_little) return job_.tell_nodes(wire::KeepParts{job_.newest_manifest(), retained});
   Manifest older = manifest;
   std::map<ClusterNodeId, std::vector<std::pair<std::size_t, const PartReference*>>> added;  // with the position of the operator

@@ -47,6 +47,12 @@ std::string_view text_of(JobWish wish) {
   return "ending";
 }
 
+/// Weir 0.21 does not record whether the replication was the default, and a token must still find the jobs that it submitted.
+bool is_same_submission(const JobSpec& known, JobSpec again) {
+  again.replication_follows_quorum = known.replication_follows_quorum;
+  return known == again;
+}
+
 /// What makes a job contradict itself, empty if nothing does.
 std::string contradiction(const JobRecord& job) {
   if (const auto right = check(job.spec); !right) return right.error().message;
@@ -157,7 +163,8 @@ Result<Applied> ClusterState::on(const command::Submit& submit) {
   if (!submit.token.empty()) {
     const auto same = [&](const auto& entry) { return entry.second.token == submit.token; };
     const auto found = std::find_if(content_.jobs.begin(), content_.jobs.end(), same);
-    if (found != content_.jobs.end() && found->second.spec == submit.spec) return Applied{Effect::Nothing, found->first, {}};
+    if (found != content_.jobs.end() && is_same_submission(found->second.spec, submit.spec))
+      return Applied{Effect::Nothing, found->first, {}};
     if (found != content_.jobs.end()) {
       return Error{"the token '" + submit.token + "' was used to submit " + name_of(found->second) + ", which is a different job"};
     }

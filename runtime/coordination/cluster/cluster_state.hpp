@@ -56,6 +56,7 @@ struct JobSpec {
   std::map<std::string, std::string> moved;  // paths in the savepoint, as MovedPaths has it
   std::vector<std::string> writes;           // files that no other job may write until this one has ended
   std::optional<std::string> links = {};     // as JobPlan has them; absent if the cluster has no catalog
+  bool replication_follows_quorum = false;   // `replication` is only the minimum; see replication_factor()
 
   friend bool operator==(const JobSpec&, const JobSpec&) = default;
 };

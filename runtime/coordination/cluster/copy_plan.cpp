@@ -1,6 +1,7 @@
 #include <weir/coordination/copy_plan.hpp>
 
 #include <algorithm>
+#include <iterator>
 
 namespace weir {
 namespace {
@@ -25,16 +26,24 @@ CopyPlan plan_copies(JobId job, const PartCensus& census) {
   }
   const std::vector<ClusterNodeId> ring(census.usable.begin(), census.usable.end());
   const std::size_t wanted = std::min<std::size_t>(std::max(1U, census.copies), ring.size());
+  const std::size_t wanted_zones = std::min(wanted, ZoneSpread(census.zones, ring).zones());
   CopyPlan plan;
   std::map<ClusterNodeId, std::uint64_t> last_lot_bytes;
   auto of_chunk = holders.begin();
   for (const auto& [chunk, bytes] : sizes) {
     const std::vector<ClusterNodeId>& have = *of_chunk++;
     if (have.empty()) return {.lacks_parts = true};
-    auto copies = static_cast<std::size_t>(std::ranges::count_if(have, [&](ClusterNodeId node) { return census.staying.contains(node); }));
-    for (std::size_t place = job + chunk.task; copies < wanted; ++place) {
-      const ClusterNodeId node = ring[place % ring.size()];
-      if (std::ranges::binary_search(have, node)) continue;
+    std::vector<ClusterNodeId> staying;
+    std::ranges::copy_if(have, std::back_inserter(staying), [&](ClusterNodeId node) { return census.staying.contains(node); });
+    ZoneSpread spread(census.zones, staying);
+    std::size_t copies = staying.size();
+    const auto needs_copy = [&] { return copies < wanted || spread.zones() < wanted_zones; };
+    if (!needs_copy()) continue;
+    std::vector<ClusterNodeId> candidates = ring;
+    std::ranges::rotate(candidates, candidates.begin() + static_cast<std::ptrdiff_t>((job + chunk.task) % ring.size()));
+    std::erase_if(candidates, [&](ClusterNodeId node) { return std::ranges::binary_search(have, node); });
+    while (needs_copy() && !candidates.empty()) {
+      const ClusterNodeId node = spread.take_from(candidates);
       auto& lots = plan.lots[node];
       if (lots.empty() || last_lot_bytes[node] >= kLotBytes) {
         lots.emplace_back();

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/coordination/zone_spread.hpp>
 #include <weir/state/manifest.hpp>
 
 namespace weir {
@@ -19,6 +20,7 @@ struct PartCensus {
   std::set<ClusterNodeId> staying = {};            // the nodes whose replicas count
   std::set<ClusterNodeId> usable = {};             // those of them that may receive more parts
   std::uint32_t copies = 2;                        // the replication factor, if enough nodes are usable
+  ZoneLabels zones = {};
 };
 
 struct CopyPlan {
@@ -27,7 +29,7 @@ struct CopyPlan {
   std::map<ClusterNodeId, std::deque<std::vector<ChunkId>>> lots = {};  // batches of a few MiB, one per request
 };
 
-/// A task's parts go to the same nodes, and those of different tasks are spread.
+/// A task's parts go to the same nodes, and those of different tasks are spread. A part whose replicas are in too few zones gets more.
 CopyPlan plan_copies(JobId job, const PartCensus& census);
 /// Divides the members of copied part lists into batches.
 std::vector<std::vector<ChunkId>> lots_of(std::span<const PartReference> parts);

@@ -7,6 +7,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/coordination/votes.hpp>
 
 namespace weir {
 namespace {
@@ -162,6 +163,25 @@ std::string free_text(const std::vector<PlacementNode>& nodes) {
 
 std::string plural(std::uint64_t count, const std::string& word) { return std::to_string(count) + " " + word + (count == 1 ? "" : "s"); }
 
+/// Returns the other nodes in ring order, beginning after `node`. The nodes of each zone are spaced evenly around the ring.
+std::vector<ClusterNodeId> ring_after(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, const ZoneLabels& zones) {
+  std::map<std::string_view, std::vector<std::pair<std::uint64_t, ClusterNodeId>>> by_zone;
+  const auto add = [&](ClusterNodeId one) { by_zone[zone_label(zones, one)].emplace_back(hash_join(job, one), one); };
+  std::ranges::for_each(alive, add);
+  if (!alive.contains(node)) add(node);
+  std::vector<std::pair<double, ClusterNodeId>> positions;
+  for (auto& [zone, members] : by_zone) {
+    std::ranges::sort(members);
+    for (std::size_t rank = 0; rank < members.size(); ++rank)
+      positions.emplace_back(static_cast<double>(rank) / static_cast<double>(members.size()), members[rank].second);
+  }
+  std::ranges::stable_sort(positions, {}, [](const auto& position) { return position.first; });
+  std::vector<ClusterNodeId> ring = mapped(positions, [](const auto& position) { return position.second; });
+  std::ranges::rotate(ring, std::ranges::find(ring, node) + 1);
+  ring.pop_back();
+  return ring;
+}
+
 }  // namespace
 
 Result<std::vector<ClusterNodeId>> place(const PlacementRequest& request, const std::vector<PlacementNode>& nodes) {
@@ -182,25 +202,29 @@ std::vector<ClusterNodeId> nodes_of_tasks(const JobShape& shape, const std::vect
   return mapped(shape.tasks, [&](const ShapeTask& task) { return slots[task.index % slots.size()]; });
 }
 
-std::vector<ClusterNodeId> replicas(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, std::uint32_t copies) {
-  const auto place_of = [&](ClusterNodeId one) { return std::pair(hash_join(job, one), one); };
-  std::vector<std::tuple<bool, std::uint64_t, ClusterNodeId>> ring;  // from the node on, once round
-  ring.reserve(alive.size());
-  for (const ClusterNodeId one : alive) {
-    if (one != node) ring.emplace_back(place_of(one) < place_of(node), place_of(one).first, one);
-  }
-  const std::size_t count = copies == 0 ? 0 : std::min<std::size_t>(ring.size(), copies - 1);
-  std::ranges::partial_sort(ring, ring.begin() + static_cast<std::ptrdiff_t>(count));
-  std::vector<ClusterNodeId> next(count);
-  for (std::size_t i = 0; i < count; ++i) next[i] = std::get<2>(ring[i]);
+std::vector<ClusterNodeId> replicas(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, std::uint32_t copies,
+                                    const ZoneLabels& zones) {
+  std::vector<ClusterNodeId> ring = ring_after(job, node, alive, zones);
+  ZoneSpread spread(zones);
+  if (alive.contains(node)) spread.add(node);
+  std::vector<ClusterNodeId> next;
+  while (next.size() + 1 < copies && !ring.empty()) next.push_back(spread.take_from(ring));
   return next;
 }
 
-std::vector<ClusterNodeId> keepers(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& usable, std::uint32_t copies) {
+std::vector<ClusterNodeId> keepers(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& usable, std::uint32_t copies,
+                                   const ZoneLabels& zones) {
   const bool here = usable.contains(node);
-  std::vector<ClusterNodeId> all = replicas(job, node, usable, here ? copies : copies + 1);
+  std::vector<ClusterNodeId> all = replicas(job, node, usable, here ? copies : copies + 1, zones);
   if (here) all.insert(all.begin(), node);
   return all;
+}
+
+std::uint32_t replication_factor(const JobSpec& spec, const ClusterState& state) {
+  if (!spec.replication_follows_quorum) return spec.replication;
+  const auto is_eligible = [](const auto& node) { return node.second.role == ClusterNode::Role::Eligible; };
+  const std::size_t voters = std::min(kMostVoters, static_cast<std::size_t>(std::ranges::count_if(state.nodes(), is_eligible)));
+  return std::max(spec.replication, static_cast<std::uint32_t>((voters + 1) / 2));
 }
 
 }  // namespace weir

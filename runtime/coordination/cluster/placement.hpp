@@ -19,6 +19,7 @@
 #include <weir/base/result.hpp>
 #include <weir/coordination/cluster_node.hpp>
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/coordination/zone_spread.hpp>
 #include <weir/graph/job_shape.hpp>
 
 namespace weir {
@@ -49,11 +50,17 @@ std::vector<ClusterNodeId> nodes_of_tasks(const JobShape& shape, const std::vect
 
 /// Which others keep a copy of what a node stores for a job, so that with its own there are `copies`; fewer when there are not
 /// as many nodes. The job's hash puts the nodes in a ring; copies go to the next ones. So each node stores for equally many
-/// others, and one that joins or leaves changes the ring at one place.
-std::vector<ClusterNodeId> replicas(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, std::uint32_t copies);
+/// others, and one that joins or leaves changes the ring at one place. Zones alternate in the ring, and a zone gets a second copy only
+/// if all zones have one.
+std::vector<ClusterNodeId> replicas(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, std::uint32_t copies,
+                                    const ZoneLabels& zones = {});
 
 /// All who keep what a node stores for a job: itself and its replicas. When its own disk is not among the usable ones, one more of
 /// the others takes its place.
-std::vector<ClusterNodeId> keepers(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& usable, std::uint32_t copies);
+std::vector<ClusterNodeId> keepers(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& usable, std::uint32_t copies,
+                                   const ZoneLabels& zones = {});
+
+/// Returns the number of copies of a job's checkpoints and bundle. Nodes that are down count, so that a failure does not lower it.
+std::uint32_t replication_factor(const JobSpec& spec, const ClusterState& state);
 
 }  // namespace weir

@@ -434,6 +434,7 @@ Result<JobSpec> job_spec(const api::SubmitRequest& request) {
   spec.alignment_limit = milliseconds(request.alignment_limit_ms).value_or(spec.alignment_limit);
   spec.retained = request.retained.value_or(spec.retained);
   spec.replication = request.replication.value_or(spec.replication);
+  spec.replication_follows_quorum = !request.replication;
   spec.from_savepoint = request.from_savepoint.value_or("");
   spec.drop_state = request.drop_state.value_or(std::vector<std::string>());
   spec.moved = request.moved.value_or(std::map<std::string, std::string>());

@@ -108,7 +108,7 @@ api::SubmitRequest submit_defaults(const NodeOptions& options) {
   defaults.checkpoint_interval_ms = milliseconds(options.checkpoint.interval);
   defaults.alignment_limit_ms = milliseconds(options.checkpoint.alignment_limit);
   defaults.retained = options.checkpoint.retained;
-  defaults.replication = options.replication;
+  if (options.replication != 0) defaults.replication = options.replication;
   return defaults;
 }
 

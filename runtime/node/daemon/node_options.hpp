@@ -77,7 +77,7 @@ struct NodeOptions {
   std::string zone;                   // empty: no label
   std::uint32_t slots = 0;            // 0: one per core
   bool eligible = true;               // may lead
-  std::uint32_t replication = 2;
+  std::uint32_t replication = 0;      // 0: it follows the quorum
   Duration heartbeat{1000};
   Duration node_timeout{5000};
   Duration drain_timeout{20'000};     // for what runs on a node that is asked to end to move to others

@@ -200,7 +200,8 @@ std::vector<NodeSetting> make_settings() {
       setting<bool>(
           "coordinator", "true|false", "whether the node may lead the cluster", &O::eligible, parse_flag,
           [](bool value) { return value ? "true" : "false"; }, SettingKind::Flag),
-      number("replication", "copies of each checkpoint part, at most one per node", &O::replication, 1),
+      number("replication", "copies of each checkpoint part, at most one per node; 0: two, or three in a cluster with five voters",
+             &O::replication, 0),
       time("heartbeat", "time between heartbeats to other nodes", &O::heartbeat),
       time("node_timeout", "time without a heartbeat after which a node is considered dead", &O::node_timeout),
       time("drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",

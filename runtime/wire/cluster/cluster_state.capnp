@@ -197,6 +197,7 @@ struct JobSpec {
   writes @11 :List(Text);
   dropState @12 :List(Text);
   moved @13 :List(Option);     # from name to value
+  replicationFollowsQuorum @14 :Bool;
 }
 
 struct Option {

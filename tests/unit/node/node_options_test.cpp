@@ -34,6 +34,7 @@ NodeOptions unusual() {
   options.name = "node-a";
   options.slots = 3;
   options.eligible = false;
+  options.zone = "eu-west-1a";
   options.replication = 5;
   options.heartbeat = Duration(1234);
   options.node_timeout = Duration(60'000);
@@ -123,7 +124,7 @@ TEST_CASE("an unknown setting is refused with its line and the one that was mean
 TEST_CASE("a value of another kind, or one that makes no sense, is refused with its line") {
   CHECK(refusal("slots = '3'") == "node.toml:1: slots: expected an integer, without quotes");
   CHECK(refusal("slots = -1") == "node.toml:1: slots: '-1' is not a number from 0 to 100000");
-  CHECK(refusal("replication = 0") == "node.toml:1: replication: '0' is not a number from 1 to 100000");
+  CHECK(refusal("replication = 100001") == "node.toml:1: replication: '100001' is not a number from 0 to 100000");
   CHECK(refusal("listen = 7070") == "node.toml:1: listen: expected a quoted string");
   CHECK(refusal("coordinator = 1") == "node.toml:1: coordinator: expected true or false, without quotes");
   CHECK(refusal("join = 'a:1'").starts_with("node.toml:1: join: expected a list"));
