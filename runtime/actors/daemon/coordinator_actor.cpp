@@ -280,6 +280,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       return all;
     };
     VotersInSight seen{options_.self.voter, ids(log), ids(up), voters_draining(members_), voters_replaced(log, up)};
+    for (const auto& [voter, node] : up) seen.zones[voter] = node.zone;
     seen.replaced.merge(voters_forgotten(log));
     for (const auto& [node, voter] : left_) seen.leaving.insert(voter);
     if (ends_soon_) seen.leaving.insert(options_.self.voter);

@@ -78,10 +78,14 @@ VoteChanges VoteKeeper::next_step(const VotersInSight& seen, const std::set<Vote
   for (const auto& [node, since] : asked_) {
     if (since + kSlow <= now) slow.insert(node);
   }
-  VoteChanges step = change_votes({seen.voters, stay, lost, seen.up});
+  const Electorate all{seen.voters, stay, lost, seen.up, seen.zones};
+  VoteChanges step = change_votes(all);
+  const bool only_spreads = step == VoteChanges{};
+  if (only_spreads) step = spread_votes(all, seen.leader);
   const auto is_slow = [&](VoterId node) { return slow.contains(node); };
   if (std::any_of(step.admit.begin(), step.admit.end(), is_slow)) {
-    const VoteChanges other = change_votes({seen.voters, without(stay, slow), lost, seen.up});
+    const Electorate responsive{seen.voters, without(stay, slow), lost, seen.up, seen.zones};
+    const VoteChanges other = only_spreads ? spread_votes(responsive, seen.leader) : change_votes(responsive);
     if (other != VoteChanges{}) step = other;
   }
   for (const VoterId node : step.admit) asked_.emplace(node, now);

@@ -34,6 +34,7 @@ struct VotersInSight {
   std::set<VoterId> up;             // nodes that are up and may have a vote, the leader included
   std::set<VoterId> leaving = {};   // that are to end, the leader perhaps included, or have ended on purpose
   std::set<VoterId> replaced = {};  // voters that will not be back: they were forgotten, or another node is up at their address
+  ZoneLabels zones = {};            // of the nodes that are up
 };
 
 /// Whether the others would be left too few to decide anything, did a node that is to end leave now. They are more by and by, since

@@ -28,8 +28,16 @@ std::vector<VoterId> without_vote(const Electorate& now) {
   return nodes;
 }
 
-VoteChanges admit(const std::vector<VoterId>& spare, std::size_t count) {
-  return {{spare.rbegin(), spare.rbegin() + static_cast<std::ptrdiff_t>(count)}, {}};
+VoteChanges admit(const Electorate& now, std::size_t count) {
+  ZoneSpread spread(now.zones);
+  for (const VoterId id : now.voters) {
+    if (now.staying.contains(id)) spread.add(id);
+  }
+  std::vector<VoterId> spare = without_vote(now);
+  std::ranges::reverse(spare);
+  VoteChanges changes;
+  while (changes.admit.size() < count) changes.admit.push_back(spread.take_from(spare));
+  return changes;
 }
 
 VoteChanges remove(const std::vector<VoterId>& replaceable) { return {{}, {replaceable.back()}}; }
@@ -44,15 +52,27 @@ VoteChanges change_votes(const Electorate& now) {
   if (stay == 0 && spare.empty()) return {};
   if (voters % 2 == 0 && voters > 0) {  // half a change
     if (!gone.empty()) return remove(gone);
-    if (!spare.empty() && voters < kMostVoters) return admit(spare, 1);
+    if (!spare.empty() && voters < kMostVoters) return admit(now, 1);
   }
-  if (!gone.empty() && !spare.empty()) return admit(spare, 1);
-  if (voters + 2 <= kMostVoters && spare.size() >= 2) return admit(spare, 2);
-  if (stay == 0) return admit(spare, 1);  // who leads leaves, too, and needs a successor
+  if (!gone.empty() && !spare.empty()) return admit(now, 1);
+  if (voters + 2 <= kMostVoters && spare.size() >= 2) return admit(now, 2);
+  if (stay == 0) return admit(now, 1);  // who leads leaves, too, and needs a successor
   const bool too_few = 2 * stay <= voters;
   const bool are_a_pair = gone.size() >= 2;
   const bool would_do = 2 * stay > voters - gone.size();
   return (too_few || are_a_pair) && would_do ? remove(gone) : VoteChanges{};
+}
+
+VoteChanges spread_votes(const Electorate& now, VoterId leader) {
+  if (now.voters.size() < 3 || !std::ranges::includes(now.staying, now.voters)) return {};
+  const ZoneSpread spread(now.zones, now.voters);
+  const VoterId crowded = std::ranges::max(now.voters, {}, [&](VoterId id) { return id == leader ? 0 : spread.in_zone_of(id); });
+  if (spread.in_zone_of(crowded) < 2) return {};
+  if (now.voters.size() % 2 == 0) return {{}, {crowded}};
+  if (now.staying == now.voters) return {};
+  // With a difference of one, the two zones would only exchange their counts.
+  const VoteChanges step = admit(now, 1);
+  return spread.in_zone_of(step.admit.front()) + 2 <= spread.in_zone_of(crowded) ? step : VoteChanges{};
 }
 
 bool can_decide(const std::set<VoterId>& voters, const std::set<VoterId>& staying) {

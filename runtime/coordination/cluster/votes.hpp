@@ -23,6 +23,8 @@
 #include <set>
 #include <vector>
 
+#include <weir/coordination/zone_spread.hpp>
+
 namespace weir {
 
 using VoterId = std::uint64_t;
@@ -35,6 +37,7 @@ struct Electorate {
   std::set<VoterId> staying;   // nodes that are up, may have a vote, and are not to end
   std::set<VoterId> lost;      // voters for which nobody waits any more: that have been away for too long, or leave on purpose
   std::set<VoterId> up = {};   // nodes that are: of the lost they lose their votes last, since they still take part in each step
+  ZoneLabels zones = {};
 };
 
 struct VoteChanges {
@@ -44,8 +47,12 @@ struct VoteChanges {
   friend bool operator==(const VoteChanges&, const VoteChanges&) = default;
 };
 
-/// The next step: nothing, one or two votes to give, or one to take away. Of several nodes those with the highest ids.
+/// The next step: nothing, one or two votes to give, or one to take away. It prefers zones with few voters, and then high ids.
 VoteChanges change_votes(const Electorate& now);
+
+/// The next step that moves a vote to a zone with fewer voters: an admission, and then a removal. Use it when change_votes() has no step.
+/// It does nothing unless all voters are up and staying, and never removes the leader.
+VoteChanges spread_votes(const Electorate& now, VoterId leader);
 
 /// Whether those who stay decide without the others.
 bool can_decide(const std::set<VoterId>& voters, const std::set<VoterId>& staying);
