@@ -7,6 +7,7 @@
 #include <weir/coordination/catalog_rules.hpp>
 #include <weir/coordination/change_history.hpp>
 #include <weir/coordination/part_chains.hpp>
+#include <weir/coordination/slot_claims.hpp>
 
 namespace weir::backup {
 namespace {
@@ -44,9 +45,7 @@ void fit_to_slots(RestorePlan& plan, std::uint32_t slots) {
     if (job.ended() || wanted[i] == job.plan.slots()) continue;
     plan.info.warnings.push_back(title_of(job) + ": its parallelism is reduced from " + std::to_string(job.plan.slots()) + " to " +
                                  std::to_string(wanted[i]) + " to fit the cluster's slots");
-    PlanStep step;
-    step.parallelism = std::min(job.plan.parallelism, wanted[i]);
-    for (const auto& [name, tasks] : job.plan.operators) step.operators[name] = std::min(tasks, wanted[i]);
+    const PlanStep step = step_to_fit(job.plan, wanted[i]);
     job.plan = after(std::move(job.plan), step);
   }
 }

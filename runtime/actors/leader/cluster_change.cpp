@@ -92,6 +92,7 @@ Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan
   for (std::uint32_t slot = 0; slot < wanted.size(); ++slot) request.wanted[slot] = wanted[slot];
   const std::vector<PlacementNode> nodes = job_.restoring_nodes();
   auto slots = job_.releases.place(plan.bundle, request, nodes);
+  if (const auto allowed = slots ? job_.slot_claims(plan).check(request.slots) : Result<void>(); !allowed) return allowed.error();
   if (slots || nodes.size() == job_.environment.placement_nodes(job_.id).size()) return slots;
   return slots.error().with_context("", "; nodes of the previous release cannot restore its checkpoint");
 }

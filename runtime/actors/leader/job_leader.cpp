@@ -296,9 +296,28 @@ void JobLeader::tell_all_nodes(const message::Packet& packet) {
   for (const ClusterNodeId node : nodes_up()) send(node, packet);
 }
 
+/// Visits the queued jobs last, so that the others get free slots first.
 template <class Act>
 void JobLeader::each_run(Act&& act) {
-  for (const auto& [job, run] : runs_) act(*run);
+  std::vector<JobRun*> queued;
+  for (const auto& [job, run] : runs_) {
+    if (run->waiting_since() && entitled_slots(*state().job(job)) == 0) queued.push_back(run.get());
+    else act(*run);
+  }
+  for (JobRun* run : queued) act(*run);
+}
+
+SlotClaims JobLeader::slot_claims(JobId job, const std::vector<PlacementNode>& nodes) const {
+  std::set<ClusterNodeId> available;
+  for (const PlacementNode& node : placement_nodes(job)) available.insert(node.id);
+  SlotClaims claims(*state().job(job), nodes);
+  for (const auto& [id, run] : runs_) {
+    const JobRecord& other = *state().job(id);
+    if (id == job || other.ended()) continue;
+    if (const auto since = run->waiting_since()) claims.add_waiting(other, now() - *since);
+    else claims.add_placed(other, run->live().slots, available);
+  }
+  return claims;
 }
 
 std::vector<PlacementNode> JobLeader::placement_nodes(JobId except) const {

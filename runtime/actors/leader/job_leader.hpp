@@ -102,6 +102,7 @@ class JobLeader final : private JobRunEnvironment {
   const ClusterState& state() const override { return around_.state(); }
   const NodeAnnouncement& self() const override { return around_.self(); }
   std::vector<PlacementNode> placement_nodes(JobId except) const override;
+  SlotClaims slot_claims(JobId job, const std::vector<PlacementNode>& nodes) const override;
   const ZoneLabels& zones() const override { return zones_; }
   std::set<ClusterNodeId> nodes_up() const override;
   std::set<ClusterNodeId> nodes_draining() const override;

@@ -67,11 +67,12 @@ void JobRun::carry_out() {
 
 void JobRun::tick() {
   job_.tick();
+  if (slots_.tick()) place();
   advance();
 }
 
 std::optional<ProcessingTime> JobRun::next_event() const {
-  return earliest({job_.next_event(), take_over_ ? take_over_->deadline() : change_.next_event()});
+  return earliest({job_.next_event(), slots_.next_event(), take_over_ ? take_over_->deadline() : change_.next_event()});
 }
 
 void JobRun::on_wish(JobWish wish) {
@@ -251,14 +252,11 @@ void JobRun::place() {
   const bool nothing_to_publish = job.newest_checkpoint() == 0 && !owes();
   if (job.wish == JobWish::Cancel || (job.wish == JobWish::Stop && nothing_to_publish)) return job_.supervisor.quit();
   const auto placed = change_.place();
-  job_.waits_for_slots = !placed;
   if (!placed) {
-    job_.show("waiting for slots", placed.error().message);
-    job_.live.why_details = placed.error().details;
-    if (!std::exchange(job_.live.slots, {}).empty()) job_.environment.slots_are_free();
+    slots_.wait(placed.error());
     return spread_bundle();
   }
-  job_.live.slots = *placed;
+  slots_.take(*placed);
   job_.workers = AttemptWorkers(*placed);  // from now on, losing one of these nodes fails the attempt
   if (!change_.is_prepared(job_.attempt)) job_.show("starting");
   const command::BeginAttempt begin{job_.id, job_.attempt, *placed, job_.supervisor.checkpoints().newest_used(), change_.tried()};

@@ -12,6 +12,7 @@
 #include <weir/actors/cluster_savepoints.hpp>
 #include <weir/actors/evacuation.hpp>
 #include <weir/actors/part_layout.hpp>
+#include <weir/actors/slot_holder.hpp>
 #include <weir/actors/take_over.hpp>
 #include <weir/actors/upload_gate.hpp>
 #include <weir/coordination/autoscaler.hpp>
@@ -54,6 +55,7 @@ class JobRun {
   void tick();
 
   std::optional<ProcessingTime> next_event() const;
+  std::optional<ProcessingTime> waiting_since() const { return slots_.waiting_since(); }
   const LiveJob& live() const { return job_.live; }
 
  private:
@@ -93,6 +95,7 @@ class JobRun {
   void autoscale();
 
   JobRunContext job_;
+  SlotHolder slots_{job_};
   PartLayout layout_{job_};
   ClusterChange change_{job_};
   ClusterSavepoints savepoints_{job_};

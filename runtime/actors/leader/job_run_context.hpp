@@ -11,6 +11,7 @@
 #include <weir/coordination/placement.hpp>
 #include <weir/coordination/rate_shares.hpp>
 #include <weir/coordination/release_fit.hpp>
+#include <weir/coordination/slot_claims.hpp>
 
 namespace weir {
 
@@ -30,6 +31,8 @@ class JobRunEnvironment {
   virtual const NodeAnnouncement& self() const = 0;
   /// Nodes that take tasks, this one included.
   virtual std::vector<PlacementNode> placement_nodes(JobId except) const = 0;
+  /// The claims of the other jobs on the free slots of these nodes.
+  virtual SlotClaims slot_claims(JobId job, const std::vector<PlacementNode>& nodes) const = 0;
   /// All nodes that are up, this one included.
   virtual std::set<ClusterNodeId> nodes_up() const = 0;
   /// Nodes that are up and draining: they end once nothing runs on them.
@@ -44,7 +47,7 @@ class JobRunEnvironment {
   virtual std::int64_t wall_clock_ms() const = 0;
   virtual void warn(JobId job, const std::string& text) = 0;
   virtual void inform(JobId job, const std::string& text) = 0;
-  /// Reports that a job has released its slots and is waiting for others.
+  /// Reports that a job has released slots, or its claim on them.
   virtual void slots_are_free() = 0;
   /// Returns the diagnosis's reason why more tasks would not help the job, or an empty string if there is none.
   virtual std::string against_scaling(JobId) const { return ""; }
@@ -80,6 +83,7 @@ class JobRunContext {
   std::vector<PlacementNode> restoring_nodes() const;
   /// The nodes that take tasks of this code.
   std::vector<PlacementNode> nodes_for(const JobPlan& plan) const { return releases.fitting(plan.bundle, restoring_nodes()); }
+  SlotClaims slot_claims(const JobPlan& plan) const { return environment.slot_claims(id, nodes_for(plan)); }
   /// True if the failure only means that the code needs nodes of another release, and such nodes exist. Later placements use them.
   bool runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed);
   /// Like runs_elsewhere(), for workers of two releases that planned the job differently.

@@ -17,6 +17,7 @@ constexpr std::int64_t kRecentMs = 1'800'000;     // for restarts and lost nodes
 constexpr std::int64_t kWarnForMs = 300'000;      // about an outage that the job has recovered from
 constexpr std::int64_t kNoticeLossMs = 30'000;    // between the end of a node, its event and the job's lag
 constexpr std::int64_t kSilentWorkerMs = 10'000;  // twenty reports
+constexpr const char* kNoSlotsAdvice = "Add a node, stop another job, or lower this one's parallelism with 'weir rescale'.";
 
 /// "the disk of '/data/out'" for "/data/out/.part-1".
 std::string disk_of_path(std::string_view path) {
@@ -113,6 +114,9 @@ std::optional<Finding> lost_node_of(const JobObservation& job, const JobPast& pa
   if (is_down) {
     finding.level = Level::Stuck;
     finding.sentence += job.status == "waiting" ? "the job waits for slots" : "the job restarts from its last checkpoint";
+    if (job.status == "waiting") {
+      finding.advice = is_back ? kNoSlotsAdvice : "Bring the node back, add another, or continue on the remaining slots with 'weir rescale'.";
+    }
     if (!job.message.empty()) finding.facts.push_back(phrase::line(job.message));
     finding.quoted.in_facts = {job.message};
   } else if (behind_since) {
@@ -198,7 +202,7 @@ void find_outages(const JobObservation& job, const JobPast& past, Findings& find
   findings.push_back({.cause = Cause::NoSlots,
                       .level = Level::Stuck,
                       .sentence = "waiting for slots: " + phrase::line(has_summary ? job.details->subject : job.message),
-                      .advice = "Add a node, stop another job, or lower this one's parallelism.",
+                      .advice = job.details->hint.empty() ? kNoSlotsAdvice : job.details->hint,
                       .facts = has_summary ? std::vector{phrase::line(job.message)} : std::vector<std::string>(),
                       .hold = 2s,
                       .linger = 0s,
