@@ -67,7 +67,10 @@ void JobRun::carry_out() {
 
 void JobRun::tick() {
   job_.tick();
-  if (slots_.tick()) place();
+  if (slots_.tick()) {
+    place();
+    autoscaling_.fit_remaining_slots();
+  }
   advance();
 }
 
@@ -243,7 +246,7 @@ void JobRun::carry_out(const effect::Begin& begin) {
   job_.rate_shares.restart();
   job_.live.advice.clear();
   isolating_ = begin.isolating;
-  autoscaler_.restart();
+  autoscaling_.restart();
   place();
 }
 
@@ -446,7 +449,7 @@ void JobRun::on_metrics() {
   if (std::erase_if(job_.live.taps, [&](const auto& tap) { return tap.second.until < job_.now(); }) > 0) change_.steer();
   change_.judge_shadow();
   share_limits();
-  autoscale();
+  autoscaling_.on_metrics();
 }
 
 void JobRun::share_limits() {
@@ -454,31 +457,6 @@ void JobRun::share_limits() {
   std::map<std::uint32_t, SourceWork> tasks;
   for (const auto& [number, task] : job_.live.figures) tasks[number] = {task.ran_ns, task.records_read, task.limited};
   if (job_.rate_shares.observe(*job_.live.shape, job_.record().plan.rates(), tasks)) change_.steer();
-}
-
-void JobRun::autoscale() {
-  const JobRecord& job = job_.record();
-  LiveJob& live = job_.live;
-  if (!job.pending.empty()) return autoscaler_.restart();  // copying and settling are not the job's load
-  if (job_.now() < autoscale_at_ || !live.shape || live.figures.size() < live.shape->tasks.size()) return;
-  autoscale_at_ = job_.now() + Autoscaler::kWindow;
-  std::uint32_t room = 0;
-  for (const PlacementNode& node : job_.nodes_for(job.plan)) room += node.slots - std::min(node.slots, node.taken);
-  const std::uint32_t most = std::min({room, job.spec.key_groups, job.plan.autoscale == 0 ? room : job.plan.autoscale});
-  Autoscaler::Look look{*live.shape, job.plan, {}, live.key_loads(), std::max(1U, most)};
-  for (const auto& [number, task] : live.figures) {
-    look.tasks.push_back(work_of(task));
-    for (const auto& [vertex, key] : task.hot_keys) look.hot_keys[{vertex, key.group}] = key.text;
-  }
-  look.against_scaling = job_.environment.against_scaling(job_.id);
-  auto change = autoscaler_.observe(look);
-  live.advice = autoscaler_.advice();
-  if (!change || job.plan.autoscale == 0) return;
-  autoscaler_.acted();
-  command::ChangeJob command{
-      .job = job_.id, .what = "autoscale: " + change->what, .step = std::move(change->step), .asked_ms = job_.environment.wall_clock_ms()};
-  command.behind = command::ChangeJob::Behind::Nobody;
-  job_.log(std::move(command));
 }
 
 }  // namespace weir

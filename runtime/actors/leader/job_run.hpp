@@ -11,11 +11,11 @@
 #include <weir/actors/cluster_change.hpp>
 #include <weir/actors/cluster_savepoints.hpp>
 #include <weir/actors/evacuation.hpp>
+#include <weir/actors/job_autoscaling.hpp>
 #include <weir/actors/part_layout.hpp>
 #include <weir/actors/slot_holder.hpp>
 #include <weir/actors/take_over.hpp>
 #include <weir/actors/upload_gate.hpp>
-#include <weir/coordination/autoscaler.hpp>
 
 namespace weir {
 
@@ -92,7 +92,6 @@ class JobRun {
   void on_seen(const SeenRows& rows);
   void on_metrics();
   void share_limits();
-  void autoscale();
 
   JobRunContext job_;
   SlotHolder slots_{job_};
@@ -106,8 +105,7 @@ class JobRun {
   std::uint64_t shaped_records_ = 0;  // the WorkerUp::records of that report
   bool isolating_ = false;
   CheckpointId committing_ = 0;  // the newest checkpoint proposed to the log
-  Autoscaler autoscaler_;
-  ProcessingTime autoscale_at_;
+  JobAutoscaling autoscaling_{job_};
   std::optional<JobOutcome> outcome_;  // set when the job has ended
   bool ending_ = false;                // only the final savepoint and the log's reply are outstanding
 };
