@@ -12,6 +12,7 @@ inline constexpr ErrorCode kStoreFull{"store_full"};  // a checkpoint store has 
 inline constexpr ErrorCode kOutOfMemory{"out_of_memory"};
 inline constexpr ErrorCode kHang{"hang"};         // a call of the job's code has exceeded the hang timeout
 inline constexpr ErrorCode kNoSlots{"no_slots"};  // subject: the shortage in words
+inline constexpr ErrorCode kPartsUnavailable{"parts_unavailable"};  // of a checkpoint; subject: a node that is needed, if any
 
 inline constexpr ErrorCode kViewUnavailable{"view_unavailable"};  // a view cannot be read now, but probably soon
 inline constexpr ErrorCode kJobIdle{"job_idle"};                  // the same, but its job may not run for a long time

@@ -17,7 +17,7 @@ std::string text_of(JobOutcome::State state, JobWish wish) {
 std::string status_of(const JobRecord& record, const LiveJob* live) {
   if (record.outcome) return text_of(record.outcome->state, record.wish);
   if (live == nullptr || live->phase.empty()) return "waiting";  // the leader has just taken over
-  if (live->phase == "waiting for slots") return "waiting";
+  if (live->phase == "waiting for slots" || live->phase == "waiting for state") return "waiting";
   if (live->phase == "taking over") return "restarting";
   if (live->phase == "ending" || live->phase == "writing the savepoint") return "stopping";
   return live->phase;

@@ -28,7 +28,7 @@ namespace weir {
 /// What is known of a job beyond its record while it runs.
 struct LiveJob {
   std::string phase;                        // "taking over", "waiting for slots", "starting", "running", "restarting", "stopping",
-                                            // "ending", "writing the savepoint"
+                                            // "ending", "writing the savepoint", "waiting for state"
   std::string why;                          // it waits or restarts; empty: nothing is wrong
   std::vector<ClusterNodeId> slots;         // that it takes: the node of each; none while it waits for some
   std::optional<JobShape> shape;            // once a worker has planned it

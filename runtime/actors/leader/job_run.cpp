@@ -58,6 +58,7 @@ void JobRun::carry_out() {
   for (JobEffects effects = job_.supervisor.take_effects(); !effects.empty(); effects = job_.supervisor.take_effects()) {
     for (JobEffect& one : effects) {
       change_.driver().observe(one, job_.now());
+      restore_.observe(one);
       savepoints_.observe(one);
       evacuation_.observe(one);
       std::visit([this](auto& what) { carry_out(what); }, one);
@@ -69,7 +70,8 @@ void JobRun::tick() {
   job_.tick();
   if (slots_.tick()) {
     place();
-    autoscaling_.fit_remaining_slots();
+    restore_.ask();
+    if (!restore_.obstacle()) autoscaling_.fit_remaining_slots();
   }
   advance();
 }
@@ -98,6 +100,7 @@ bool JobRun::owes() const {
 }
 
 void JobRun::on_change() {
+  if (!job_.record().pending.empty()) restore_.open();
   change_.steer();
   on_slots_free();  // another plan may need fewer
 }
@@ -121,6 +124,7 @@ void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
     }
     return;
   }
+  if (restore_.take(from, packet)) return on_slots_free();
   if (evacuation_.copies().take(from, packet)) return advance();
   if (change_.is_prepared(packet.attempt)) {
     change_.on_packet(from, packet);
@@ -254,6 +258,7 @@ void JobRun::place() {
   const JobRecord& job = job_.record();
   const bool nothing_to_publish = job.newest_checkpoint() == 0 && !owes();
   if (job.wish == JobWish::Cancel || (job.wish == JobWish::Stop && nothing_to_publish)) return job_.supervisor.quit();
+  if (const auto obstacle = restore_.obstacle()) return slots_.wait(*obstacle);
   const auto placed = change_.place();
   if (!placed) {
     slots_.wait(placed.error());

@@ -13,6 +13,7 @@
 #include <weir/actors/evacuation.hpp>
 #include <weir/actors/job_autoscaling.hpp>
 #include <weir/actors/part_layout.hpp>
+#include <weir/actors/restore_gate.hpp>
 #include <weir/actors/slot_holder.hpp>
 #include <weir/actors/take_over.hpp>
 #include <weir/actors/upload_gate.hpp>
@@ -95,6 +96,7 @@ class JobRun {
 
   JobRunContext job_;
   SlotHolder slots_{job_};
+  RestoreGate restore_{job_};
   PartLayout layout_{job_};
   ClusterChange change_{job_};
   ClusterSavepoints savepoints_{job_};

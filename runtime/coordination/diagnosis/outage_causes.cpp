@@ -115,7 +115,8 @@ std::optional<Finding> lost_node_of(const JobObservation& job, const JobPast& pa
     finding.level = Level::Stuck;
     finding.sentence += job.status == "waiting" ? "the job waits for slots" : "the job restarts from its last checkpoint";
     if (job.status == "waiting") {
-      finding.advice = is_back ? kNoSlotsAdvice : "Bring the node back, add another, or continue on the remaining slots with 'weir rescale'.";
+      finding.advice =
+          is_back ? kNoSlotsAdvice : "Bring the node back, add another, or continue on the remaining slots with 'weir rescale'.";
     }
     if (!job.message.empty()) finding.facts.push_back(phrase::line(job.message));
     finding.quoted.in_facts = {job.message};
@@ -131,6 +132,17 @@ std::optional<Finding> lost_node_of(const JobObservation& job, const JobPast& pa
     finding.of_node = true;
   }
   return finding;
+}
+
+Finding unavailable_state(const JobObservation& job) {
+  return {.cause = Cause::LostNode,
+          .level = Level::Stuck,
+          .sentence = "waiting for state: " + phrase::line(job.message),
+          .advice = job.details->hint,
+          .place = {.node = job.details->subject},
+          .hold = 0s,
+          .linger = 0s,
+          .quoted = {job.message}};
 }
 
 Finding silent_worker(const JobObservation& job, const std::string& node, const std::vector<std::uint32_t>& tasks, std::int64_t heard_ms) {
@@ -195,6 +207,7 @@ Finding failure_of(const JobObservation& job, const Error& why) {
 }
 
 void find_outages(const JobObservation& job, const JobPast& past, Findings& findings) {
+  if (job.status == "waiting" && job.details.is(error_codes::kPartsUnavailable)) return findings.push_back(unavailable_state(job));
   if (std::optional<Finding> lost = lost_node_of(job, past)) findings.push_back(std::move(*lost));
   if (std::optional<Finding> restarts = restarts_of(job, past)) findings.push_back(std::move(*restarts));
   if (job.status != "waiting" || job.message.empty()) return;

@@ -28,7 +28,8 @@ SurveyedJob& job_in(ViewSurvey& survey, std::uint64_t id) {
 void add_silent_view(SurveyedJob& job, const std::string& name, const std::string& status) {
   if (job.view(name) != nullptr) return;
   const std::string state = status == "running" ? " is being changed, or its tasks do not respond" : " is " + status;
-  const ErrorCode code = status == "waiting for slots" ? error_codes::kJobIdle : error_codes::kViewUnavailable;
+  const ErrorCode code =
+      status == "waiting for slots" || status == "waiting for state" ? error_codes::kJobIdle : error_codes::kViewUnavailable;
   job.views.push_back({.name = name, .refusal = job.title() + state + kTryAgain, .refusal_code = code});
 }
 
