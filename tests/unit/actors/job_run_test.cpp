@@ -693,7 +693,7 @@ TEST_CASE("two jobs that are placed at once do not take the same slots") {
   CHECK(cluster.run_until([&] { return cluster.phase(2) == "running"; }));
 }
 
-TEST_CASE("a job that waits after a loss takes no slots, so that a smaller one runs meanwhile") {
+TEST_CASE("a job whose node does not return gives up its claim, so that a smaller one runs meanwhile") {
   Bench bench;
   bench.submit(0, 9);
   bench.await_phase("running");
@@ -701,12 +701,74 @@ TEST_CASE("a job that waits after a loss takes no slots, so that a smaller one r
   REQUIRE(bench.await([&] { return bench.cluster.phase(smaller) == "waiting for slots"; }));
   bench.cluster.kill(3);
   bench.await_phase("waiting for slots");
+  bench.cluster.run_for(kSlotReservation - Duration(5000));
+  CHECK(bench.cluster.job(smaller).attempt == 0);
   REQUIRE(bench.await([&] { return bench.cluster.phase(smaller) == "running"; }));
   bench.cluster.restart(3);
   bench.cluster.run_for(Duration(5000));
   CHECK(bench.cluster.phase(bench.id) == "waiting for slots");
   bench.cluster.wish(smaller, JobWish::Cancel);
   bench.await_attempt(2);
+}
+
+TEST_CASE("a displaced job has precedence over queued jobs and over growth, also under a new leader") {
+  Bench bench;
+  bench.submit_and_run(0, 9);
+  const JobId grows = bench.cluster.submit(SimulatedCluster::spec(1, 0));
+  const JobId queued = bench.cluster.submit(SimulatedCluster::spec(4, 0));
+  REQUIRE(bench.await([&] { return bench.cluster.phase(grows) == "running"; }));
+  bench.cluster.kill(3);
+  bench.await_phase("waiting for slots");
+  bench.elect(2);
+  bench.cluster.run_for(kSoon);
+  CHECK(bench.cluster.why(queued) ==
+        "job 'rows' needs 4 slots, but the cluster reserves 7 free slots for job 1 'rows', which was running before");
+  command::ChangeJob change{.job = grows, .what = "parallelism 1 to 4", .step = {}};
+  change.step.parallelism = 4;
+  bench.cluster.propose(change);
+  REQUIRE(bench.await([&] { return !bench.cluster.job(grows).changes.empty(); }));
+  CHECK(bench.cluster.job(grows).plan.slots() == 1);
+  bench.cluster.restart(3);
+  bench.await_checkpoint();
+  CHECK(bench.cluster.job(queued).attempt == 0);
+}
+
+TEST_CASE("of two displaced jobs one runs, and the other continues on the rest if it is autoscaled") {
+  Bench bench;
+  SimulatedCluster& cluster = bench.cluster;
+  for (int job = 0; job < 2; ++job) bench.submit_and_run(0, 6);
+  cluster.kill(3);
+  cluster.run_for(kSoon);
+  CHECK(std::set{cluster.phase(1), cluster.phase(2)} == std::set<std::string>{"running", "waiting for slots"});
+  bench.id = cluster.phase(1) == "running" ? 2 : 1;
+  command::ChangeJob change{.job = bench.id, .what = "autoscale on", .step = {}};
+  change.step.autoscale = 6;
+  cluster.propose(change);
+  bench.await_checkpoint();
+  CHECK(bench.job().plan.slots() == 2);
+}
+
+TEST_CASE("displaced autoscaled jobs share the remaining slots") {
+  Bench bench;
+  for (int job = 0; job < 2; ++job) {
+    bench.submit_and_run(0, 6);
+    command::ChangeJob change{.job = bench.id, .what = "autoscale on", .step = {}};
+    change.step.autoscale = 6;
+    bench.cluster.propose(change);
+  }
+  bench.cluster.kill(2);
+  bench.cluster.kill(3);
+  CHECK(bench.await([&] { return bench.cluster.job(1).plan.slots() == 2 && bench.cluster.job(2).plan.slots() == 2; }));
+}
+
+TEST_CASE("a queued job starts on the slots that a rescale frees") {
+  Bench bench;
+  bench.submit_and_run(0, 12);
+  const JobId queued = bench.cluster.submit(SimulatedCluster::spec(4, 0));
+  command::ChangeJob change{.job = bench.id, .what = "parallelism 12 to 8", .step = {}};
+  change.step.parallelism = 8;
+  bench.cluster.propose(change);
+  CHECK(bench.await([&] { return bench.cluster.phase(queued) == "running"; }));
 }
 
 TEST_CASE("under a new leader a job that waits does not get the slots of one that runs") {
