@@ -61,8 +61,9 @@ class Pod:
     def start(self, images):
         self.mount()
         environment = {}
+        fields = {"metadata.name": self.name, "metadata.labels['topology.kubernetes.io/zone']": f"zone-{int(self.name[-1]) % 3}"}
         for variable in self.container["env"]:
-            value = variable.get("value") or {"metadata.name": self.name}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
+            value = variable.get("value") or fields[variable["valueFrom"]["fieldRef"]["fieldPath"]]
             environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda name: environment[name[1]], self.localized(value))
         test = self.api.test
         log = test.enterContext((self.root / f"{self.address}.log").open("w+"))

@@ -80,6 +80,9 @@ networkPolicy:
   # The peers that may reach the HTTP and PostgreSQL ports. An empty list allows all.
   clients: []
 
+# The pod label that holds a node's zone. Kubernetes 1.35 copies this one from the machine. A pod without the label has no zone.
+zoneLabel: topology.kubernetes.io/zone
+
 # Whether nodes must run on different machines: required or preferred. `affinity` replaces this rule.
 antiAffinity: required
 affinity: {}

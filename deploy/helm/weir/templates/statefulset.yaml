@@ -55,6 +55,9 @@ spec:
             - {name: WEIR_NODE_CONFIG, value: /etc/weir/config/weir.toml}
             # The root of the volume belongs to root, so the node could not make it private.
             - {name: WEIR_NODE_DATA, value: /var/lib/weir/node}
+            {{- if and .Values.zoneLabel (not (hasKey (default dict .Values.config) "zone")) }}
+            - {name: WEIR_NODE_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.zoneLabel }}']"}}}
+            {{- end }}
             {{- if .Values.backupKey.existingSecret }}
             - {name: WEIR_NODE_CHECKPOINT_KEY_FILE, value: /etc/weir/backup-key/key}
             {{- end }}
