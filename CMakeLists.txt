@@ -65,10 +65,10 @@ weir_add_layer(state state ON encoding PRIVATE CapnProto::capnp LMDB::lmdb)
 weir_add_layer(consensus runtime/consensus ON state PRIVATE CapnProto::capnp Raft::raft)
 weir_add_layer(dataflow runtime/dataflow ON state)
 weir_add_layer(graph runtime/graph ON dataflow)
-weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster diagnosis health placement)
+weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster diagnosis health membership placement)
 weir_add_layer(wire runtime/wire ON coordination PRIVATE CapnProto::capnp CLUSTER cluster CLUSTER_ON coordination_cluster)
 weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS OpenSSL::SSL
-  CLUSTER admin backup daemon leader net placement store worker CLUSTER_ON wire_cluster consensus)
+  CLUSTER admin backup daemon leader membership net placement store worker CLUSTER_ON wire_cluster consensus)
 weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
   CLUSTER access api bundle daemon http routes CLUSTER_ON actors_cluster operators)

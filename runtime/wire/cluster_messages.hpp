@@ -102,14 +102,16 @@ struct NodeHello {
   std::string version;
   bool answer = false;       // the sender wants the receiver's hello, whatever that knows of it already
   std::string zone = {};
+  std::int64_t lease_ms = 0;  // the length of its lease; 0 before protocol 6
 };
-WEIR_LAZY_RECORD(NodeHello, cluster, node, incarnation, name, address, http, slots, eligible, voter, version, answer, zone);
+WEIR_LAZY_RECORD(NodeHello, cluster, node, incarnation, name, address, http, slots, eligible, voter, version, answer, zone, lease_ms);
 
 struct Refused {
   std::string why;
   std::uint64_t over = 0;  // the receiver's incarnations up to this one are over; 0: it cannot join at all
+  bool binding = false;    // before protocol 6, `over` is only the sender's opinion
 };
-WEIR_LAZY_RECORD(Refused, why, over);
+WEIR_LAZY_RECORD(Refused, why, over, binding);
 
 struct Member {
   std::uint64_t node = 0;
@@ -121,7 +123,7 @@ struct Heartbeat {
   std::uint64_t incarnation = 0;
   std::string leader;         // its address; empty: none is known
   std::uint64_t term = 0;
-  std::vector<Member> members;  // that the sender knows, so that all come to know all
+  std::vector<Member> members;  // the sender and the peers that it hears, so that all nodes find each other
   bool draining = false;        // the sender takes no new work, and leaves when it has none
 };
 WEIR_LAZY_RECORD(Heartbeat, incarnation, leader, term, members, draining);

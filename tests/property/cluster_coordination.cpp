@@ -285,6 +285,7 @@ TEST_CASE("an incarnation that is over never comes back") {
     Membership members({{100, "self", "self:1", ""}, 1, 1, "v"}, {}, now);
     std::map<ClusterNodeId, std::uint64_t> over;  // the highest of each
     std::map<ClusterNodeId, std::uint64_t> up;
+    std::map<ClusterNodeId, std::uint64_t> suspect;  // these incarnations may be reported as up again
     for (int step = 0; step < 300; ++step) {
       const ClusterNodeId id = 1 + samples.below(4);
       const std::uint64_t incarnation = over[id] + samples.below(3);
@@ -292,13 +293,17 @@ TEST_CASE("an incarnation that is over never comes back") {
       switch (samples.below(7)) {
         case 0: (void)members.join({{id, "n", "n:" + std::to_string(samples.below(6)), ""}, incarnation, 1, "v"}, now); break;
         case 1: members.connection_lost(id, incarnation, now); break;
-        case 2: samples.one_in(4) ? members.leave(id, incarnation) : members.drain(id, incarnation); break;
+        case 2: samples.one_in(4) ? members.leave(id, incarnation, now) : members.drain(id, incarnation); break;
         case 3: members.tick(now); break;
+        case 4: members.declare_dead(id, incarnation, "a verdict"); break;
         default: CHECK(members.heartbeat(id, incarnation, now).ok() == (up.contains(id) && up[id] == incarnation)); break;
       }
       for (const MembershipEvent& event : members.take_events()) {
+        if (const auto* one = std::get_if<NodeSuspect>(&event)) suspect[one->id] = up.at(one->id);
+        if (const auto* one = std::get_if<NodeReturned>(&event)) suspect.erase(one->id);
         if (const auto* one = std::get_if<NodeUp>(&event)) {
-          CHECK(!up.contains(one->node.node.id));
+          CHECK(up.contains(one->node.node.id) == (suspect[one->node.node.id] == one->node.incarnation));
+          suspect.erase(one->node.node.id);
           CHECK(one->node.incarnation > over[one->node.node.id]);
           up[one->node.node.id] = one->node.incarnation;
         }

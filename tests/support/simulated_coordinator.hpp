@@ -45,6 +45,9 @@ class SimulatedCoordinator final : public LeaderSurroundings {
   /// Only while it leads.
   void export_savepoint(JobId job, const std::string& directory, ClusterControl::Written done);
 
+  /// For nodes that run without MemberProtocol: no verdict is logged, so a takeover waits for none.
+  void ignore_leases() { has_leases_ = false; }
+
   bool leads() const { return leading_.has_value(); }
   /// Null when it does not run here.
   const LiveJob* live(JobId job) const { return leading_ ? leading_->live(job) : nullptr; }
@@ -59,6 +62,7 @@ class SimulatedCoordinator final : public LeaderSurroundings {
   std::int64_t wall_clock_ms() const override { return time_.now().ms; }
   void log(NodeServices::Level level, const std::string& text) override;
   bool vote_is_needed(const NodeAnnouncement&) const override { return false; }  // the log is simulated without votes
+  bool may_hold_lease(ClusterNodeId node) const override { return has_leases_ && LeaderSurroundings::may_hold_lease(node); }
   void last_seen(JobId, const LiveJob&) override {}
 
  private:
@@ -74,6 +78,7 @@ class SimulatedCoordinator final : public LeaderSurroundings {
   ClusterState state_;
   std::vector<ClusterMember> members_;
   ProcessingTime began_;
+  bool has_leases_ = true;
   std::optional<JobLeader> leading_;
   std::map<JobId, std::set<CheckpointId>> complete_;  // whatever was committed
   std::uint64_t last_proposal_ = 0;

@@ -22,8 +22,15 @@ bool is_one_of(const message::Packet& packet) {
 }  // namespace
 
 SimulatedNode::SimulatedNode(SimulatedTime& time, SimulatedNetwork& network, NodeAnnouncement self, Ledger& ledger, Copies& copies)
-    : time_(time), network_(network), membership_(self, {}, time.now()), coordinator_(time, self, *this), ledger_(ledger), copies_(copies),
-      leader_(self.node.address) {}
+    : time_(time),
+      network_(network),
+      membership_(self, {}, time.now()),
+      coordinator_(time, self, *this),
+      ledger_(ledger),
+      copies_(copies),
+      leader_(self.node.address) {
+  coordinator_.ignore_leases();
+}
 
 void SimulatedNode::after(Duration delay, std::function<void()> what) {
   time_.after(delay, [this, alive = std::weak_ptr(alive_), what = std::move(what)] {
@@ -35,6 +42,7 @@ void SimulatedNode::after(Duration delay, std::function<void()> what) {
 
 void SimulatedNode::tick() {
   membership_.tick(time_.now());
+  declare_suspects_dead();
   end_those_in_vain();
   if (++ticks_ % 4 == 1) {
     heartbeat();
@@ -116,7 +124,7 @@ void SimulatedNode::on_heartbeat(ClusterNodeId from, const Heartbeat& beat) {
 
 void SimulatedNode::on_leaving(ClusterNodeId from, std::uint64_t incarnation) {
   if (!handles_.contains(from) || !membership_.member(from)) return;
-  membership_.leave(from, incarnation);
+  membership_.leave(from, incarnation, time_.now());
   tell_changes();
 }
 
@@ -133,8 +141,21 @@ void SimulatedNode::take_for_dead(ClusterNodeId other) {
   const ClusterMember* member = membership_.member(other);
   if (member == nullptr) return;
   membership_.connection_lost(other, member->node.incarnation, ProcessingTime{time_.now().ms - MembershipOptions{}.grace.count()});
-  membership_.tick(time_.now());
+  declare_suspects_dead();
   tell_changes();
+}
+
+/// Each node decides alone and waits for no lease, as in Weir 0.21. Jobs must stay exact even with such premature verdicts.
+void SimulatedNode::declare_suspects_dead() {
+  std::map<ClusterNodeId, std::string> dead;
+  for (const auto& [node, member] : membership_.members()) {
+    if (member.status == ClusterMember::Status::Up) continue;
+    const std::string name = "node '" + member.node.node.name + "'";
+    if (time_.now() - member.lost >= membership_.options().grace)
+      dead[node] = name + " lost its connection and did not reconnect within 1s";
+    else if (time_.now() - member.heard >= membership_.options().timeout) dead[node] = name + " was silent for 5s";
+  }
+  for (const auto& [node, why] : dead) membership_.declare_dead(node, membership_.newest_incarnation(node), why);
 }
 
 void SimulatedNode::forget_handle(ClusterNodeId node) { handles_.erase(node); }

@@ -103,6 +103,7 @@ class SimulatedNode final : public CoordinatorSurroundings {
   void heartbeat();
   void connect();
   bool calls(ClusterNodeId other);
+  void declare_suspects_dead();
   void tell_changes();
   void forget_handle(ClusterNodeId node);
   bool leads(ClusterNodeId node) const;

@@ -87,6 +87,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       return leading_.reset();
     }
     options_.services->log(Level::Info, "leading the cluster (term " + std::to_string(leads.term) + ")");
+    term_ = leads.term;
     if (state_.nodes().empty()) record_founding();
     publish_entries();
     start_backup(leads.term);
@@ -109,12 +110,17 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   void on_members(const message::MembersChanged& changed) {
     for (const MembershipEvent& event : changed.events) note_left(event);
     members_ = changed.members;
+    if (changed.events.empty()) return;
     monitor_.on_members(changed.events, moment());
     if (!leading_) return;
     publish_entries();  // before a node that has just come up starts workers that need secrets
     backup_->on_members(changed.events);
     leading_->on_members(changed.events);
     change_votes();
+  }
+
+  void on_verdict(const message::ProposeVerdict& verdict) {
+    if (leading_ && verdict.term == term_) log_command(command::ChangeEntries{{verdict.change}}, [](const Logged&) {});
   }
 
   void on_ends_soon(const message::EndsSoon&) {
@@ -306,8 +312,9 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   }
 
   void publish_entries() {
-    if (state_.entries().revision == 0) return;
     options_.entries->update(state_.entries());
+    self_->send(node_, message::LeaderState{term_});
+    if (state_.entries().revision == 0) return;
     const message::Packet copy = entries_copy();
     for (const ClusterMember& member : members_) send(member.node.node.id, copy);
   }
@@ -332,6 +339,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   std::vector<ClusterMember> members_;
   std::map<ClusterNodeId, VoterId> left_;  // said goodbye, or were to end, when they were last heard
   bool ends_soon_ = false;                 // this node
+  std::uint64_t term_ = 0;                 // in which this node last led
   const ProcessingTime began_ = now();
   std::optional<JobLeader> leading_;  // while this node leads
   std::unique_ptr<ClusterBackup> backup_;  // likewise
@@ -342,7 +350,8 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   std::map<std::uint64_t, Done> proposed_;
   Alarms alarms_;
   ClusterMonitor monitor_{*this,
-                          {options_.patience, [this](ClusterNodeId node, message::Packet packet) { send(node, std::move(packet)); }}};
+                          {with_lease_margin(node_lease({.timeout = options_.patience})),
+                           [this](ClusterNodeId node, message::Packet packet) { send(node, std::move(packet)); }}};
 };
 
 }  // namespace
@@ -351,7 +360,8 @@ caf::behavior coordinator_actor(caf::event_based_actor* self, CoordinatorOptions
   const auto coordinator = std::make_shared<Coordinator>(self, std::move(options));
   return guarded_handlers(coordinator, &Coordinator::on_meet, &Coordinator::on_apply, &Coordinator::on_not_logged, &Coordinator::on_leads,
                           &Coordinator::on_from_node, &Coordinator::on_members, &Coordinator::on_ask, &Coordinator::on_tick,
-                          &Coordinator::on_restored, &Coordinator::on_ends_soon, &Coordinator::on_votes_changed, &Coordinator::on_visit);
+                          &Coordinator::on_restored, &Coordinator::on_ends_soon, &Coordinator::on_votes_changed, &Coordinator::on_visit,
+                          &Coordinator::on_verdict);
 }
 
 }  // namespace weir

@@ -11,21 +11,16 @@
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/log_relay.hpp>
 #include <weir/actors/node_bundles.hpp>
+#include <weir/actors/node_members.hpp>
 #include <weir/actors/node_messages.hpp>
-#include <weir/actors/node_peers.hpp>
 #include <weir/actors/node_stores.hpp>
 #include <weir/actors/node_workers.hpp>
-#include <weir/actors/peer_book.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/actors/view_relay.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/mapped.hpp>
-#include <weir/base/text.hpp>
-#include <weir/coordination/founders.hpp>
-#include <weir/coordination/known_leader.hpp>
-#include <weir/coordination/protocol.hpp>
 #include <weir/coordination/silent_voters.hpp>
 #include <weir/wire/cluster_state_codec.hpp>
 #include <weir/wire/control.hpp>
@@ -48,51 +43,22 @@ namespace {
 using message::Packet;
 using Level = NodeServices::Level;
 
-wire::NodeHello to_hello(const NodeAnnouncement& node, const std::string& cluster) {
-  return {cluster,
-          node.node.id,
-          node.incarnation,
-          node.node.name,
-          node.node.address,
-          node.node.http,
-          node.slots,
-          node.node.role == ClusterNode::Role::Eligible,
-          node.voter,
-          announced_version(node),
-          false,
-          node.zone};
-}
-
-NodeAnnouncement from_hello(const wire::NodeHello& hello) {
-  const auto role = hello.eligible ? ClusterNode::Role::Eligible : ClusterNode::Role::WorkerOnly;
-  return with_announced_version(
-      {{hello.node, hello.name, hello.address, hello.http, role}, hello.incarnation, hello.slots, "", hello.voter, {}, hello.zone},
-      hello.version);
-}
-
 class Node {
  public:
   Node(caf::event_based_actor* self, NodeActorOptions options)
       : self_(self),
         options_(std::move(options)),
-        membership_(options_.self, options_.membership, steady_now()),
-        book_(options_.data, *options_.disk),
-        peers_(self, {options_.self.node, seeds(), options_.heartbeat * kHeartbeatsPerCall, options_.network}),
+        members_(self, options_, member_callbacks()),
         stores_(self, {options_.self.node.id, options_.data / "jobs", options_.store_bytes, options_.disk, options_.savepoints,
                        options_.remote_folder}),
         workers_(self, *options_.services, options_.self.node, options_.data / "jobs"),
         bundles_(self, bundles_options()),
         logs_(self, {options_.services, options_.disk, &peers_, &membership_}),
         views_(self, {&peers_, &membership_, &workers_}),
-        founders_(options_.self.node.address, options_.seeds),
-        leader_(options_.self.node.address),
         asked_(self, [this] { return who_is_missing(); }) {}
 
   void on_start(const message::Start&) {
-    if (options_.cluster.empty() && founders_.begins_here()) {
-      options_.services->log(Level::Info,
-                             "waiting to create a cluster until " + joined(founders_.awaited(), ", ") + " answer and are not in a cluster");
-    }
+    members_.start();
     on_tick({});
   }
 
@@ -101,7 +67,7 @@ class Node {
   void guarded(Act&& act) {
     try {
       act();
-      tell_changes();
+      members_.settle();
       if (drained_ && is_drained()) std::exchange(drained_, nullptr)->set_value();
     } catch (...) {
       options_.services->log(Level::Error, "a message was dropped: " + current_exception_text());
@@ -112,8 +78,7 @@ class Node {
     const caf::strong_actor_ptr& sender = self_->current_sender();
     if (!sender) return;
     if (packet.kind == name_of<wire::WorkerHello>()) return workers_.on_hello(packet, caf::actor_cast<caf::actor>(sender));
-    if (packet.kind == name_of<wire::NodeHello>()) return on_node_hello(packet, caf::actor_cast<caf::actor>(sender));
-    if (packet.kind == name_of<wire::Refused>()) return on_refused(packet);
+    if (members_.on_packet(packet, sender)) return;
     const auto node = peers_.node_of(sender->node());
     const bool member = node && (*node == id() || membership_.member(*node) != nullptr);
     if (!member && packet.kind == name_of<wire::AdminRequest>()) return refuse_request(packet, caf::actor_cast<caf::actor>(sender));
@@ -122,13 +87,7 @@ class Node {
     if (from_here || workers_.hear(packet, sender->node())) return from_worker(packet, sender);
   }
 
-  void on_connected(const message::Connected& connected) {
-    const std::string address = peers_.on_connected(connected);
-    if (!connected.peer) return no_answer(address);
-    wire::NodeHello hello = to_hello(membership_.self(), options_.cluster);
-    hello.answer = true;
-    tell(connected.peer, hello);
-  }
+  void on_connected(const message::Connected& connected) { members_.on_connected(connected); }
 
   void on_worker_ended(const message::WorkerEnded& ended) {
     for (Packet& gone : workers_.on_ended(ended.end)) to_leader(std::make_shared<Packet>(std::move(gone)));
@@ -139,18 +98,14 @@ class Node {
     if (const caf::actor* other = peers_.find(to.node)) self_->send(*other, *to.packet);
   }
 
-  void on_leads(const message::Leads& leads) {
-    log_says_ = leads;
-    hear_log();
-    heartbeat();
-  }
+  void on_leads(const message::Leads& leads) { members_.on_leads(leads); }
+  void on_leader_state(const message::LeaderState& state) { members_.on_leader_state(state); }
 
   void on_known_nodes(const message::KnownNodes& known) {
-    for (const ClusterNode& node : known.nodes) peers_.hear_of(node.id, node.address);
+    members_.on_known_nodes(known.nodes);
     logs_.remember(known.nodes);
     names_.clear();
     for (const ClusterNode& node : known.nodes) names_[node.address] = node.name;
-    call();
   }
 
   /// The leader hears it with the next heartbeat, which is now: it moves what runs here, after a checkpoint of which no copy is here.
@@ -159,18 +114,17 @@ class Node {
     drained_ = drain.drained;
     workers_.end_ahead();
     self_->send(options_.coordinator, message::EndsSoon{});
-    heartbeat();
+    members_.drain();
   }
 
   /// Nobody has to wait until this node is taken for dead.
   void on_leave(const message::Leave&) {
-    leaving_ = true;
     workers_.end_all();
-    peers_.tell_all(wire::Leaving{membership_.self().incarnation});
+    members_.leave();
   }
 
   void on_log_post(const message::LogPost& post) {
-    const ClusterMember* member = member_with(post.voter);
+    const ClusterMember* member = members_.member_with(post.voter);
     const caf::actor* other = member != nullptr ? peers_.find(member->node.node.id) : peers_.find_at(post.address);
     if (other != nullptr) tell(*other, wire::LogMessage{post.bytes});
   }
@@ -185,11 +139,7 @@ class Node {
   void on_logs_due(const message::LogsDue& due) { logs_.on_due(due.request); }
 
   void on_down(const caf::down_msg& down) {
-    if (const auto node = peers_.node_of(down.source.node())) {
-      if (const ClusterMember* member = membership_.member(*node)) membership_.connection_lost(*node, member->node.incarnation, steady_now());
-      forget(*node);
-      call();  // it may only have been the connection
-    }
+    members_.on_down(down.source.node());
     workers_.on_down(down.source.node());
   }
 
@@ -201,7 +151,7 @@ class Node {
 
   void on_tick(const NodeTick&) {
     self_->delayed_send(self_, options_.heartbeat / kTicksPerHeartbeat, NodeTick{});  // first: the next one comes whatever this one brings
-    membership_.tick(steady_now());
+    members_.tick();
     workers_.tick(steady_now());
     pass_requests();
     asked_.tick(steady_now());
@@ -209,26 +159,15 @@ class Node {
     code_.tick(steady_now());
     if (options_.local_view != nullptr) options_.local_view->publish(local_view());
     if (++ticks_ % kTicksPerHeartbeat == 1) {
-      heartbeat();
       tell_machine();
       to_leader(std::make_shared<Packet>(message::make_packet(0, 0, wire::EntriesHeld{options_.entries->get()->revision})));
       bundles_.tick();
-      call();
+      members_.call();
     }
   }
 
  private:
-  static constexpr std::uint64_t kTicksPerHeartbeat = 4;
-  static constexpr std::int64_t kHeartbeatsPerCall = 5;
-
-  /// Whom to call: those it was told, and those it knew. A node without a cluster knew nobody.
-  std::vector<std::string> seeds() const {
-    std::vector<std::string> all = options_.seeds;
-    if (options_.cluster.empty()) return all;
-    const std::vector<std::string> known = book_.addresses();
-    all.insert(all.end(), known.begin(), known.end());
-    return all;
-  }
+  static constexpr std::uint64_t kTicksPerHeartbeat = MemberProtocol::kTicksPerHeartbeat;
 
   ClusterNodeId id() const { return options_.self.node.id; }
 
@@ -244,109 +183,31 @@ class Node {
 
   // ---- other nodes ----
 
-  /// Said once, until a node there has answered.
-  void no_answer(const std::string& address) {
-    if (!silent_.insert(address).second) return;
-    options_.services->log(
-        Level::Warning,
-        "no node answers at " + address +
-            "; trying again. Check that a node is running there, and that this is its --listen address, not its --http address");
+  NodeMembers::Callbacks member_callbacks() {
+    return {.connected = [this] { stores_.meet(peers_.actors()); },
+            .disconnected = [this](ClusterNodeId node) { on_disconnected(node); },
+            .lease = [this](std::optional<ProcessingTime> until) { workers_.extend_lease(until); },
+            .declared_dead = [this] { on_declared_dead(); }};
   }
 
-  void on_node_hello(const Packet& packet, const caf::actor& other) {
-    if (leaving_) return;
-    const auto hello = content<wire::NodeHello>(packet);
-    if (!options_.cluster.empty() && !hello.cluster.empty() && hello.cluster != options_.cluster) {
-      const std::string name = "node '" + options_.self.node.name + "'";
-      return tell(other, wire::Refused{name + " belongs to another cluster than the connecting node; to add the connecting node, start it "
-                                              "with an empty --data and --join",
-                                       0});
-    }
-    if (auto joined = admit(from_hello(hello)); !joined) {
-      options_.services->log(Level::Warning, joined.error().message);
-      return tell(other, wire::Refused{joined.error().message, over(hello)});
-    }
-    silent_.erase(hello.address);
-    book_.note(hello.node, hello.address);
-    if (options_.cluster.empty() && !hello.cluster.empty()) belong_to(hello.cluster);
-    // What was asked of its process before, or by the connection before, is answered by nobody.
-    if (const caf::actor* before = peers_.find(hello.node); before != nullptr && *before != other) forget(hello.node);
-    const bool is_new = peers_.take(from_hello(hello).node, other);
-    if (is_new || hello.answer) tell(other, to_hello(membership_.self(), options_.cluster));
-    if (is_new) {
-      hear_log();
-      heartbeat();  // to all, so that they come to know each other at once
-      stores_.meet(peers_.actors());
-    }
-    founders_.heard(hello.node, hello.address, hello.cluster);
-    begin_if_due();
+  void on_declared_dead() {
+    workers_.end_all();
+    may_leave_ = false;  // the permission was for the previous incarnation
   }
 
-  Result<void> admit(const NodeAnnouncement& node) {
-    const bool is_too_old = node.protocols.newest < protocol_of_log(*options_.entries->get());
-    if (!is_too_old || !check_releases(node, membership_.self())) return membership_.join(node, steady_now());
-    return Error{"node '" + node.node.name + "' runs Weir " + node.version +
-                 ", but this cluster's log has commands of a later release; upgrade the node"};
-  }
-
-  void on_entries(const wire::EntriesCopy& copy) const { options_.entries->update(wire::decode_entries(as_span(copy.entries)).or_throw()); }
-
-  /// Null: none that is known has that vote.
-  const ClusterMember* member_with(std::uint64_t voter) const {
-    for (const auto& [node, member] : membership_.members()) {
-      if (voter != 0 && member.node.voter == voter) return &member;
-    }
-    return nullptr;
-  }
-
-  /// The log knows a node's address from when it got its vote.
-  void hear_log() {
-    const ClusterMember* moved = member_with(log_says_.voter);
-    const std::string& address = log_says_.self ? options_.self.node.address : moved != nullptr ? moved->node.node.address : log_says_.address;
-    leader_.log_says(address, log_says_.term, log_says_.self ? KnownLeader::Standing::Leads : KnownLeader::Standing::Follows);
-  }
-
-  void begin_if_due() {
-    if (!options_.cluster.empty() || !founders_.may_begin()) return;
-    const auto begun = options_.begin();
-    if (!begun) return options_.services->log(Level::Error, "cannot create a cluster: " + begun.error().message);
-    options_.services->log(Level::Info, "created cluster " + *begun);
-    belong_to(*begun);
-  }
-
-  /// The others hear of it at once: to them this node had no cluster.
-  void belong_to(const std::string& cluster) {
-    options_.cluster = cluster;
-    options_.joined(cluster);
-    peers_.tell_all(to_hello(membership_.self(), cluster));
-  }
-
-  /// Another node does not take this one for a member: of what this incarnation ran, nothing counts any more.
-  void on_refused(const Packet& packet) {
-    if (leaving_) return;  // it said so itself
-    const auto refused = content<wire::Refused>(packet);
-    if (refused.over >= membership_.self().incarnation) {
-      options_.services->log(Level::Warning, "declared dead by the cluster: stopping all workers and rejoining");
-      workers_.end_all();
-      may_leave_ = false;  // that was said of what it kept before
-      membership_.renew(std::max(refused.over + 1, static_cast<std::uint64_t>(SystemClock().now().ms)));
-      peers_.tell_all(to_hello(membership_.self(), options_.cluster));
-    }
-    if (refused.why == last_refusal_) return;
-    last_refusal_ = refused.why;
-    options_.services->log(Level::Warning, "cannot join the cluster: " + refused.why);
-  }
-
-  /// Up to which incarnation a node that may not join is over; 0: that is not what keeps it out.
-  std::uint64_t over(const wire::NodeHello& hello) const {
-    const std::uint64_t newest = membership_.newest_incarnation(hello.node);
-    return hello.incarnation <= newest ? newest : 0;
+  void on_entries(const wire::EntriesCopy& copy) {
+    options_.entries->update(wire::decode_entries(as_span(copy.entries)).or_throw());
+    members_.on_entries();
   }
 
   /// Whether nobody waits for anything of this node, which is to end: no node stays, or none that could take the lead that it has, or
   /// the leader has let it go.
   bool is_drained() const {
-    const auto stays = [](const auto& member) { return member.second.intent == ClusterMember::Intent::Stay; };
+    const auto stays = [&](const auto& member) {
+      const bool is_there =
+          member.second.status == ClusterMember::Status::Up || steady_now() - member.second.lost < options_.membership.grace;
+      return is_there && member.second.intent == ClusterMember::Intent::Stay;
+    };
     const auto could_lead = [&](const auto& member) { return stays(member) && member.second.node.voter != 0; };
     const auto& others = membership_.members();
     if (std::none_of(others.begin(), others.end(), stays)) return true;
@@ -354,12 +215,10 @@ class Node {
     return workers_.empty() && may_leave_;
   }
 
-  void heartbeat() { peers_.tell_all(make_heartbeat()); }
-
   /// To all nodes, so that a new leader has these figures at once.
   void tell_machine() {
     const auto machine = options_.services->machine();
-    if (!machine || leaving_) return;
+    if (!machine || members_.is_leaving()) return;
     peers_.tell_all(*machine);
     to_coordinator(id(), message::make_packet(0, 0, *machine));
   }
@@ -368,79 +227,25 @@ class Node {
     self_->send(options_.coordinator, message::FromNode{from, std::make_shared<Packet>(packet)});
   }
 
-  wire::Heartbeat make_heartbeat() const {
-    wire::Heartbeat beat{membership_.self().incarnation, leader_.address(), leader_.term(), {{id(), options_.self.node.address}}, drained_ != nullptr};
-    for (const auto& [node, member] : membership_.members()) beat.members.push_back({node, member.node.node.address});
-    return beat;
-  }
-
-  void on_heartbeat(ClusterNodeId node, const wire::Heartbeat& beat) {
-    if (auto heard = membership_.heartbeat(node, beat.incarnation, steady_now()); !heard) {
-      return tell(*peers_.find(node), wire::Refused{heard.error().message, membership_.newest_incarnation(node)});
-    }
-    if (beat.draining) membership_.drain(node, beat.incarnation);
-    bool new_address = false;
-    for (const wire::Member& member : beat.members) new_address |= peers_.hear_of(member.node, member.address);
-    if (new_address) call();
-    leader_.heard(beat.leader, beat.term);
-  }
-
-  void call() {
-    if (!leaving_) peers_.call();
-  }
-
-  void forget(ClusterNodeId node) {
-    if (!peers_.forget(node)) return;
-    founders_.lost(node);
+  void on_disconnected(ClusterNodeId node) {
     stores_.meet(peers_.actors());
     bundles_.on_gone(node);
     asked_.on_gone(node);
     logs_.on_gone(node);
   }
 
-  void tell_changes() {
-    auto events = membership_.take_events();
-    if (events.empty()) return;
-    for (const MembershipEvent& event : events) {
-      if (const auto* dead = std::get_if<membership::NodeDead>(&event)) {
-        options_.services->log(Level::Warning, dead->why);
-        if (membership_.member(dead->id) == nullptr) forget(dead->id);  // otherwise it is back as a newer incarnation
-      } else if (const auto* up = std::get_if<membership::NodeUp>(&event)) {
-        options_.services->log(Level::Info, "node '" + up->node.node.name + "' at " + up->node.node.address + " is up");
-      } else if (const auto* left = std::get_if<membership::NodeLeft>(&event)) {
-        on_left(left->node);
-      }
-    }
-    std::vector<ClusterMember> members;
-    std::set<std::uint64_t> staying;
-    for (const auto& [node, member] : membership_.members()) {
-      members.push_back(member);
-      const bool stays = member.status == ClusterMember::Status::Up && member.intent == ClusterMember::Intent::Stay;
-      if (stays) staying.insert(member.node.voter);
-    }
-    options_.staying(std::move(staying));
-    self_->send(options_.coordinator, message::MembersChanged{std::move(events), std::move(members)});
-  }
-
-  /// It is called on, in case it comes back, and its silence is no news.
-  void on_left(const ClusterNode& node) {
-    options_.services->log(Level::Info, "node '" + node.name + "' at " + node.address + " has left");
-    silent_.insert(node.address);
-  }
-
   // ---- what comes in ----
 
   void from_node(ClusterNodeId node, const Packet& packet, const caf::strong_actor_ptr& sender) {
     if (node != id() && !membership_.member(node)) return;
-    if (wire::is_from_leader(packet.kind) && !leads(node)) return;
+    if (wire::is_from_leader(packet.kind) && !members_.protocol().leads(node)) return;
     if (wire::is_for_worker(packet.kind)) return workers_.pass_on(packet);
     if (wire::is_for_leader(packet.kind) || wire::is_for_monitor(packet.kind)) return to_coordinator(node, packet);
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
-    if (packet.kind == name_of<wire::Heartbeat>()) return on_heartbeat(node, content<wire::Heartbeat>(packet));
     if (packet.kind == name_of<wire::EntriesHeld>()) return to_coordinator(node, packet);
     if (packet.kind == name_of<wire::EntriesCopy>()) return on_entries(content<wire::EntriesCopy>(packet));
     if (packet.kind == name_of<wire::StartWorker>()) return on_start_worker(packet);
-    if (packet.kind == name_of<wire::MayLeave>()) return on_may_leave(content<wire::MayLeave>(packet));
+    if (packet.kind == name_of<wire::MayLeave>()) return on_may_leave(node, content<wire::MayLeave>(packet));
     if (packet.kind == name_of<wire::EndNode>()) return options_.services->end_node();
     if (packet.kind == name_of<wire::SetLogLevel>()) return options_.services->set_log_level(content<wire::SetLogLevel>(packet).level);
     if (packet.kind == name_of<wire::KeepBundle>()) return bundles_.copy(content<wire::KeepBundle>(packet));
@@ -456,14 +261,6 @@ class Node {
     if (packet.kind == name_of<wire::ViewAnswers>()) return views_.on_read(packet);
     if (packet.kind == name_of<wire::AdminRequest>()) return on_admin_request(node, content<wire::AdminRequest>(packet));
     if (packet.kind == name_of<wire::AdminReply>()) return asked_.on_reply(content<wire::AdminReply>(packet));
-    if (packet.kind == name_of<wire::Leaving>()) return membership_.leave(node, content<wire::Leaving>(packet).incarnation);
-  }
-
-  /// Whether a member is the leader, as far as this node knows.
-  bool leads(ClusterNodeId node) const {
-    if (node == id()) return leader_.here();
-    const ClusterMember* member = membership_.member(node);
-    return member != nullptr && member->node.node.address == leader_.address();
   }
 
   void from_worker(const Packet& packet, const caf::strong_actor_ptr& sender) {
@@ -499,8 +296,8 @@ class Node {
     options_.services->forget_logs(known);
   }
 
-  void on_may_leave(const wire::MayLeave& told) {
-    if (told.incarnation == membership_.self().incarnation) may_leave_ = true;
+  void on_may_leave(ClusterNodeId leader, const wire::MayLeave& told) {
+    if (told.incarnation == members_.protocol().incarnation_for(leader)) may_leave_ = true;
   }
 
   void on_report_worker(const Packet& packet) {
@@ -581,26 +378,21 @@ class Node {
 
   caf::event_based_actor* self_;
   NodeActorOptions options_;
-  Membership membership_;
-  PeerBook book_;
-  NodePeers peers_;
+  NodeMembers members_;
+  const Membership& membership_ = members_.protocol().view();
+  const KnownLeader& leader_ = members_.protocol().leader();
+  const NodePeers& peers_ = members_.peers();
   NodeStores stores_;
   NodeWorkers workers_;
   NodeBundles bundles_;
   CodeCopies code_{bundles_, *options_.entries};
   LogRelay logs_;
   ViewRelay views_;
-  Founders founders_;
-  KnownLeader leader_;
-  message::Leads log_says_{0, "", 0, false};
   std::map<std::string, std::string> names_;     // of nodes that the cluster knows, by address
   AdminRelay asked_;
-  bool leaving_ = false;
   std::shared_ptr<std::promise<void>> drained_;  // while it drains
   bool may_leave_ = false;                       // the leader said so
   std::uint64_t ticks_ = 0;
-  std::set<std::string> silent_;                 // addresses at which no node answers
-  std::string last_refusal_;
 };
 
 }  // namespace
@@ -611,7 +403,7 @@ caf::behavior node_actor(caf::event_based_actor* self, NodeActorOptions options)
   return guarded_handlers(node, &Node::on_start, &Node::on_bundle_kept, &Node::on_packet, &Node::on_connected, &Node::on_worker_ended,
                           &Node::on_to_node, &Node::on_leads, &Node::on_ask, &Node::on_known_nodes, &Node::on_log_post, &Node::on_leave,
                           &Node::on_drain, &Node::on_gather_logs, &Node::on_logs_due, &Node::on_gather_views, &Node::on_want_bundle,
-                          &Node::on_tick);
+                          &Node::on_leader_state, &Node::on_tick);
 }
 
 }  // namespace weir

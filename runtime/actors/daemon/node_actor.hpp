@@ -6,7 +6,7 @@
 //   the leader  alone may start and end workers, and wind stores back
 //
 // Nodes connect to all others they hear of. The connection to a node that is gone is tried again with each heartbeat, so
-// partitions heal. A node that learns it was taken for dead ends all of its workers and joins again as a new incarnation. A node
+// partitions heal. A node that learns that the leader declared it dead ends all of its workers and joins again as a new incarnation. A node
 // without a cluster joins that of the first who has one, or begins one when it is the one to do so (founders.hpp).
 #pragma once
 

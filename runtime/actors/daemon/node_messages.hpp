@@ -18,6 +18,7 @@
 #include <weir/actors/remote_messages.hpp>
 #include <weir/actors/view_call.hpp>
 #include <weir/coordination/membership.hpp>
+#include <weir/coordination/stored_entries.hpp>
 
 namespace weir {
 
@@ -41,6 +42,15 @@ struct ToNode {
 struct MembersChanged {
   std::vector<MembershipEvent> events;
   std::vector<ClusterMember> members;  // the others, as they are now
+};
+/// From the node to the coordinator: a change of the verdicts, to be logged if this node still leads in that term.
+struct ProposeVerdict {
+  EntryChange change;
+  std::uint64_t term;
+};
+/// From the coordinator to the node: it leads in that term, and the node's copy of the stored entries is current.
+struct LeaderState {
+  std::uint64_t term;
 };
 /// To both: who leads now.
 struct Leads {
@@ -101,6 +111,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::FromNode)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::ToNode)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::MembersChanged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Leads)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::ProposeVerdict)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::LeaderState)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::KnownNodes)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::LogPost)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Leave)

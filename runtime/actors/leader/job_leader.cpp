@@ -6,6 +6,7 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/cluster_view.hpp>
+#include <weir/coordination/node_verdicts.hpp>
 
 namespace weir {
 namespace {
@@ -29,11 +30,15 @@ JobLogLine line_about_job(const ClusterState& state, JobId job, const std::strin
 
 }  // namespace
 
+bool LeaderSurroundings::may_hold_lease(ClusterNodeId node) const {
+  return state().nodes().contains(node) && !has_verdict(state().entries(), node);
+}
+
 JobLeader::JobLeader(LeaderSurroundings& surroundings, LeaderOptions options) : around_(surroundings), options_(options) {
   admit(self());
   greet(self().node.id);
   for (const ClusterMember& member : around_.members()) {
-    admit(member.node);
+    if (member.status == ClusterMember::Status::Up) admit(member.node);  // a suspect may have been forgotten
     greet(member.node.node.id);
   }
   // Those that have slots come before those that look for some.
@@ -126,6 +131,10 @@ void JobLeader::on_members(const std::vector<MembershipEvent>& events) {
       each_run([&](JobRun& run) { run.on_node_gone(left->node.id, "its node left the cluster"); });
     }
     if (const auto* back = std::get_if<membership::NodeReturned>(&event)) {
+      for (const ClusterMember& member : around_.members()) {
+        const auto known = state().nodes().find(back->id);
+        if (member.node.node.id == back->id && (known == state().nodes().end() || known->second != member.node.node)) admit(member.node);
+      }
       greet(back->id);  // it may have missed what was said meanwhile
       released_.erase(back->id);
       each_run([&](JobRun& run) { run.on_node_returned(back->id); });

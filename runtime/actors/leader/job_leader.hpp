@@ -38,6 +38,7 @@ class LeaderSurroundings {
   /// What was seen last of a job that has ended.
   virtual void last_seen(JobId job, const LiveJob& live) = 0;
   /// As JobRunEnvironment has it.
+  virtual bool may_hold_lease(ClusterNodeId node) const;
   virtual std::string against_scaling(JobId) const { return ""; }
   virtual std::optional<UploadProgress> upload_progress(JobId) const { return std::nullopt; }
 };
@@ -107,6 +108,7 @@ class JobLeader final : private JobRunEnvironment {
   std::set<ClusterNodeId> nodes_up() const override;
   std::set<ClusterNodeId> nodes_draining() const override;
   Duration lease() const override { return options_.lease; }
+  bool may_hold_lease(ClusterNodeId node) const override { return around_.may_hold_lease(node); }
   void send(ClusterNodeId node, message::Packet packet) override { around_.send(node, std::move(packet)); }
   void propose(ClusterCommand command, ClusterControl::Done done) override { around_.propose(std::move(command), std::move(done)); }
   ProcessingTime now() const override { return around_.now(); }

@@ -41,6 +41,8 @@ class JobRunEnvironment {
   virtual const ZoneLabels& zones() const = 0;
   /// How long a worker may go on acting on the previous leader's orders.
   virtual Duration lease() const = 0;
+  /// False if that node is known to run no workers.
+  virtual bool may_hold_lease(ClusterNodeId node) const = 0;
   virtual void send(ClusterNodeId node, message::Packet packet) = 0;
   virtual void propose(ClusterCommand command, ClusterControl::Done done) = 0;
   virtual ProcessingTime now() const = 0;

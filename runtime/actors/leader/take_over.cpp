@@ -1,5 +1,7 @@
 #include <weir/actors/take_over.hpp>
 
+#include <algorithm>
+
 #include <weir/coordination/protocol.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 #include <weir/wire/legacy_errors.hpp>
@@ -91,7 +93,13 @@ void TakeOver::give_up(const std::string& why, const SharedErrorDetails& details
 bool TakeOver::decide() {
   if (job_.runs()) return true;
   if (deadline_ <= job_.now()) give_up("not all of its nodes have reconnected" + away());
-  return given_up_ && (job_.workers.all_gone() || deadline_ <= job_.now());
+  if (given_up_ && job_.workers.all_gone()) return true;
+  if (job_.now() < deadline_) return false;
+  const auto may_run = [&](const AttemptWorker& worker) { return !worker.gone && job_.environment.may_hold_lease(worker.node); };
+  if (std::ranges::none_of(job_.workers, may_run)) return true;
+  job_.tell_workers(wire::KillWorker{});  // a node may have connected, or learned of this leader, since the last one
+  deadline_ = job_.now() + job_.environment.lease();
+  return false;
 }
 
 }  // namespace weir

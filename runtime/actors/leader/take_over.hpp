@@ -1,7 +1,7 @@
 // Lets a new leader decide whether the last logged attempt can continue. A JobRun owns it until the decision is made.
 //
 //   ReportWorker -> WorkerReport from each: the supervisor adopts the attempt
-//   otherwise KillWorker -> WorkerGone from each, or the lease expires, after which an unreachable worker opens no operator
+//   otherwise KillWorker -> WorkerGone from each, or a verdict on its node (node_verdicts.hpp)
 #pragma once
 
 #include <weir/actors/cluster_change.hpp>

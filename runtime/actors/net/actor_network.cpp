@@ -173,16 +173,16 @@ Result<caf::actor> ActorNetwork::connect(const std::string& address) {
 }
 
 void ActorNetwork::connect_in_background(caf::actor asker, const std::string& address, std::uint64_t tag) {
-  const auto fail = [asker, address, tag](const std::string& why) {
-    caf::anon_send(asker, message::Connected{tag, nullptr, "cannot connect to " + address + ": " + why});
+  const auto fail = [asker, address, tag](const Error& why) {
+    caf::anon_send(asker, message::Connected{tag, nullptr, "cannot connect to " + address + ": " + why.message, why.is(kPortClosed)});
   };
   const auto at = parse_address(address);
-  if (!at) return fail(at.error().message);
+  if (!at) return fail(at.error());
   names_.run([this, at = *at, asker = std::move(asker), tag, fail] {
     auto addresses = look_up(at);
-    if (!addresses) return fail(addresses.error().message);
+    if (!addresses) return fail(addresses.error());
     watch_.call(std::move(*addresses), [this, port = at.port, asker, tag, fail](Result<PeerConnection> peer) {
-      if (!peer) return fail(peer.error().message);
+      if (!peer) return fail(peer.error());
       // CAF 0.17 dereferences a null pointer when it spawns a function without arguments.
       system_.spawn(
           [broker = broker_, scribe = scribe_for(system_, std::move(*peer)), asker, tag, fail](caf::event_based_actor* self,
@@ -191,9 +191,9 @@ void ActorNetwork::connect_in_background(caf::actor asker, const std::string& ad
                 .then(
                     [=](const caf::node_id&, const caf::strong_actor_ptr& other, const std::set<std::string>&) {
                       if (other) self->send(asker, message::Connected{tag, caf::actor_cast<caf::actor>(other), ""});
-                      else fail("it has no actor there");
+                      else fail({"it has no actor there"});
                     },
-                    [=](const caf::error& error) { fail(self->system().render(error)); });
+                    [=](const caf::error& error) { fail({self->system().render(error)}); });
           },
           port);
     });

@@ -33,6 +33,7 @@ struct Connected {
   std::uint64_t tag;
   caf::actor peer;
   std::string error;
+  bool refused = false;  // no process listens at the port
 };
 
 }  // namespace message

@@ -80,7 +80,7 @@ bool ConnectionWatch::take_orders() {
     calls.swap(new_guests_);
     goes_on = !stopping_;
   }
-  if (goes_on) std::erase_if(calls, [this](Guest& guest) { return call_next(guest, "it has no address"); });
+  if (goes_on) std::erase_if(calls, [this](Guest& guest) { return call_next(guest, {"it has no address"}); });
   guests_.splice(guests_.end(), calls);
   return goes_on;
 }
@@ -139,9 +139,9 @@ bool ConnectionWatch::make_room() {
 
 bool ConnectionWatch::go_on(Guest& guest, bool ready) {
   if (!ready && Clock::now() < guest.deadline) return false;
-  if (!ready) return call_next(guest, guest.stream ? "it did not complete the handshake" : "it does not answer");
+  if (!ready) return call_next(guest, {guest.stream ? "it did not complete the handshake" : "it does not answer"});
   if (!guest.stream) {
-    if (std::string why = connecting_error(guest.socket); !why.empty()) return call_next(guest, std::move(why));
+    if (const auto connected = connecting_error(guest.socket); !connected) return call_next(guest, connected.error());
   }
   return greet(guest);
 }
@@ -149,12 +149,12 @@ bool ConnectionWatch::go_on(Guest& guest, bool ready) {
 bool ConnectionWatch::greet(Guest& guest) {
   if (!guest.stream) {
     auto stream = options_.open(guest.socket.get(), guest.side);
-    if (!stream) return call_next(guest, stream.error().message);
+    if (!stream) return call_next(guest, stream.error());
     guest.stream = std::move(*stream);
     guest.deadline = Clock::now() + greeting_;
   }
   const auto greeting = guest.stream->greet();
-  if (!greeting) return call_next(guest, greeting.error().message);
+  if (!greeting) return call_next(guest, greeting.error());
   guest.waits = *greeting;
   if (*greeting != Greeting::Over) return false;
   PeerConnection connection(std::move(guest.socket), std::move(guest.stream));
@@ -164,7 +164,7 @@ bool ConnectionWatch::greet(Guest& guest) {
 }
 
 /// `why` the address before it was not the right one.
-bool ConnectionWatch::call_next(Guest& guest, std::string why) {
+bool ConnectionWatch::call_next(Guest& guest, Error why) {
   guest.stream.reset();
   while (!guest.others.empty()) {
     auto socket = connecting_socket(guest.others.back());
@@ -175,9 +175,9 @@ bool ConnectionWatch::call_next(Guest& guest, std::string why) {
       guest.deadline = Clock::now() + kConnecting;
       return false;
     }
-    why = socket.error().message;
+    why = socket.error();
   }
-  guest.then(Error{std::move(why)});
+  guest.then(std::move(why));
   return true;
 }
 

@@ -71,7 +71,7 @@ class ConnectionWatch {
   // Whether the guest is one no longer.
   bool go_on(Guest& guest, bool ready);
   bool greet(Guest& guest);
-  bool call_next(Guest& guest, std::string why);
+  bool call_next(Guest& guest, Error why);
   void end_silent_ones();
 
   const ConnectionWatchOptions options_;

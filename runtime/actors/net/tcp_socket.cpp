@@ -8,7 +8,7 @@
 namespace weir {
 namespace {
 
-Error last_error() { return Error{std::strerror(errno)}; }
+Error tcp_error(int number) { return {std::strerror(number), number == ECONNREFUSED ? kPortClosed : SharedErrorDetails()}; }
 
 }  // namespace
 
@@ -18,7 +18,7 @@ Result<Descriptor> listening_socket(const Address& address) {
   Result<Descriptor> listening = Error{"it has no address"};
   for (const SocketAddress& each : *addresses) {
     if (Descriptor socket = listening_socket(each, SOMAXCONN); socket.valid()) return socket;
-    listening = last_error();
+    listening = tcp_error(errno);
   }
   return listening;
 }
@@ -33,16 +33,16 @@ std::uint16_t port_of(const Descriptor& socket) {
 
 Result<Descriptor> connecting_socket(const SocketAddress& address) {
   Descriptor socket = socket_for(address);
-  if (!socket.valid()) return last_error();
-  if (::connect(socket.get(), address.get(), address.size) != 0 && errno != EINPROGRESS) return last_error();
+  if (!socket.valid()) return tcp_error(errno);
+  if (::connect(socket.get(), address.get(), address.size) != 0 && errno != EINPROGRESS) return tcp_error(errno);
   return socket;
 }
 
-std::string connecting_error(const Descriptor& socket) {
+Result<void> connecting_error(const Descriptor& socket) {
   int error = 0;
   socklen_t size = sizeof error;
   if (::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
-  return error == 0 ? "" : std::strerror(error);
+  return error == 0 ? Result<void>() : tcp_error(error);
 }
 
 }  // namespace weir

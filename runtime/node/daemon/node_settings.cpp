@@ -203,7 +203,7 @@ std::vector<NodeSetting> make_settings() {
       number("replication", "copies of each checkpoint part, at most one per node; 0: two, or three in a cluster with five voters",
              &O::replication, 0),
       time("heartbeat", "time between heartbeats to other nodes", &O::heartbeat),
-      time("node_timeout", "time without a heartbeat after which a node is considered dead", &O::node_timeout),
+      time("node_timeout", "time without a heartbeat after which a node is suspect", &O::node_timeout),
       time("drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",
            &O::drain_timeout, Duration(0)),
       path("token_file", "FILE", "file with the access token for HTTP requests; empty: no token is required", &O::token_file),

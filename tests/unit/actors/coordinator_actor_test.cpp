@@ -105,7 +105,7 @@ TEST_CASE("votes are given by the node that leads, and only while it does") {
   bench.leads();
   CHECK(bench.admitted() == Ids{30, 20});
   bench.leads_no_more();
-  bench.others_are({2, 3, 4, 5});
+  bench.others_are({2, 3, 4, 5}, {membership::NodeUp{node(4)}, membership::NodeUp{node(5)}});
   CHECK(bench.admitted().empty());
 }
 
@@ -113,9 +113,9 @@ TEST_CASE("a node that comes is given a vote as soon as another one can be given
   Bench bench;
   bench.leads();
   CHECK(bench.admitted().empty());
-  bench.others_are({2});
+  bench.others_are({2}, {membership::NodeUp{node(2)}});
   CHECK(bench.admitted().empty());
-  bench.others_are({2, 3});
+  bench.others_are({2, 3}, {membership::NodeUp{node(3)}});
   CHECK(bench.admitted() == Ids{30, 20});
 }
 

@@ -11,6 +11,7 @@
 
 #include <weir/actors/node_actor.hpp>
 #include <weir/actors/node_messages.hpp>
+#include <weir/coordination/node_verdicts.hpp>
 #include <weir/wire/control.hpp>
 
 #include "support/silent_services.hpp"
@@ -79,6 +80,12 @@ class Bench {
   /// Node 2 says who it is.
   void other_joins(std::uint64_t voter = 0) { other_says(wire::NodeHello{"c", 2, 1, "b", "127.0.0.1:2", "", 4, true, voter, "test", false}); }
   void leads() { tell(message::Leads{11, kSelf.node.address, 1, true}); }
+  void log_verdict_on_other() {
+    StoredEntries logged;
+    logged.apply({store_verdict(2, {1, "it was silent"})}).or_throw();
+    entries_.update(logged);
+    tell(message::LeaderState{1});
+  }
   void other_leads() { tell(message::Leads{20, "127.0.0.1:2", 2, false}); }
   /// The node is to end: ready once it is drained.
   std::future<void> drain() {
@@ -155,10 +162,11 @@ const std::string kNoLeader = R"({"error":"the cluster has no leader now; try ag
 
 TEST_CASE("a node that is taken for dead, and does not know it yet, has its requests answered at once") {
   Bench bench;
-  bench.tell(message::Start{});
   bench.other_joins();
   bench.wait_for<membership::NodeUp>();
-  bench.wait_for<membership::NodeDead>();  // it says nothing
+  bench.log_verdict_on_other();
+  bench.wait_for<membership::NodeDead>();
+  CHECK(bench.other_hears<wire::Refused>().over == 1);
   bench.other_says(kRequest);
   const auto reply = bench.other_hears<wire::AdminReply>();
   CHECK(reply.request == kRequest.request);

@@ -45,7 +45,7 @@ TEST_CASE("a node that joins is up, once") {
   CHECK(!bench.members.member(1));
 }
 
-TEST_CASE("a node that is silent for the timeout is dead") {
+TEST_CASE("a node that is silent for the timeout is suspect until it is heard again") {
   Bench bench;
   bench.join(2);
   bench.join(3);
@@ -53,11 +53,13 @@ TEST_CASE("a node that is silent for the timeout is dead") {
   bench.pass(Duration(4500), {3});
   CHECK(bench.events().empty());
   bench.pass(Duration(500), {3});
-  CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' was silent for 5s"}});
-  CHECK(bench.members.members().size() == 1);
+  CHECK(bench.events() == Events{NodeSuspect{2}});
+  bench.pass(Duration(60'000), {3});
+  bench.pass(Duration(500), {2, 3});
+  CHECK(bench.events() == Events{NodeUp{node(2)}});
 }
 
-TEST_CASE("a node whose connection is lost is suspect, and dead when it is not back in time") {
+TEST_CASE("a node whose connection is lost is suspect, and dead only by a verdict") {
   Bench bench;
   bench.join(2);
   (void)bench.events();
@@ -73,15 +75,17 @@ TEST_CASE("a node whose connection is lost is suspect, and dead when it is not b
     CHECK(bench.events().empty());
   }
   SUBCASE("it is not") {
-    bench.pass(Duration(500), {2});
-    CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' lost its connection and did not reconnect within 1s"}});
+    bench.pass(Duration(60'000));
+    CHECK_FALSE(bench.members.declare_dead(2, 0, "an earlier incarnation"));
+    CHECK(bench.members.declare_dead(2, 1, "the reason"));
+    CHECK(bench.events() == Events{NodeDead{2, 1, "the reason"}});
   }
 }
 
 TEST_CASE("what was taken for dead comes back only as a newer incarnation") {
   Bench bench;
   bench.join(2, 3);
-  bench.pass(Duration(5000));
+  bench.members.declare_dead(2, 3, "a verdict");
   (void)bench.events();
   CHECK(bench.members.newest_incarnation(2) == 3);
   CHECK(!bench.members.heartbeat(2, 3, bench.now));
@@ -101,7 +105,7 @@ TEST_CASE("a newer incarnation of a live node means that the one before is dead 
   CHECK(bench.events() == Events{NodeDead{2, 1, "node 'b' restarted"}, NodeUp{node(2, 2)}});
   CHECK(!bench.members.heartbeat(2, 1, bench.now));
   bench.members.connection_lost(2, 1, bench.now);
-  bench.members.leave(2, 1);
+  bench.members.leave(2, 1, bench.now);
   CHECK(bench.events().empty());
   CHECK(bench.members.member(2)->node.incarnation == 2);
 }
@@ -118,7 +122,7 @@ TEST_CASE("a node that leaves is drained first, and gone without having died") {
   bench.members.drain(2, 1);
   bench.members.drain(2, 1);
   CHECK(bench.members.member(2)->intent == ClusterMember::Intent::Leave);
-  bench.members.leave(2, 1);
+  bench.members.leave(2, 1, bench.now);
   bench.members.connection_lost(2, 1, bench.now);
   bench.pass(Duration(10'000));
   CHECK(bench.events() == Events{NodeDraining{2}, NodeLeft{node(2, 1).node, 1}});
@@ -170,14 +174,10 @@ TEST_CASE("one's own pause is not the others' silence") {
   bench.now = bench.now + Duration(20'000);
   bench.members.tick(bench.now);
   CHECK(bench.events().empty());
-  bench.pass(Duration(500));
+  bench.pass(Duration(4500));
   CHECK(bench.events().empty());
   bench.pass(Duration(500));
-  CHECK(std::get<NodeDead>(bench.events().at(0)).id == 3);
-  bench.pass(Duration(3500));
-  CHECK(bench.events().empty());
-  bench.pass(Duration(500));
-  CHECK(std::get<NodeDead>(bench.events().at(0)).id == 2);
+  CHECK(bench.events() == Events{NodeSuspect{2}});
 }
 
 TEST_CASE("a node that was taken for dead counts all that are up as returned") {

@@ -64,7 +64,7 @@ TEST_CASE("the configuration that is printed reads back as the same") {
 
 TEST_CASE("every setting is printed with its help, unit, default, option and variable") {
   const std::string text = to_toml({});
-  CHECK(text.find("# time without a heartbeat after which a node is considered dead\n# TIME, default \"5s\"; --node-timeout, "
+  CHECK(text.find("# time without a heartbeat after which a node is suspect\n# TIME, default \"5s\"; --node-timeout, "
                   "WEIR_NODE_NODE_TIMEOUT\n"
                   "node_timeout = \"5s\"\n") != std::string::npos);
   CHECK(text.find("\n[tls]\n") != std::string::npos);

@@ -27,8 +27,8 @@ TEST_CASE("bytes that are no message, or another one, are an error") {
   CHECK_FALSE(wire::decode<wire::Refused>("nonsense").ok());
   CHECK_FALSE(wire::decode<wire::KillWorker>("").ok());
   CHECK_FALSE(wire::decode<wire::KillWorker>("nonsense").ok());
-  CHECK_FALSE(wire::decode<wire::KillWorker>(wire::encode(wire::Refused{"", 0})).ok());
-  CHECK_FALSE(wire::decode<wire::Refused>(wire::encode(wire::KillWorker{})).ok());
+  CHECK_FALSE(wire::decode<wire::KillWorker>(wire::encode(wire::FetchBundle{"", 0})).ok());
+  CHECK_FALSE(wire::decode<wire::FetchBundle>(wire::encode(wire::KillWorker{})).ok());
 }
 
 namespace later_release {

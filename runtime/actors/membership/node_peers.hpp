@@ -29,6 +29,7 @@ struct NodePeersOptions {
   std::vector<std::string> seeds;    // addresses to call whatever is known of them
   Duration call_interval{5000};      // for the one of two nodes that is not to call
   ActorNetwork* network = nullptr;   // outlives this
+  Duration first_call{500};          // replaces the first call_interval after a lost connection
 };
 
 class NodePeers {

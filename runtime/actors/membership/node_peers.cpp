@@ -9,10 +9,11 @@
 namespace weir {
 
 bool NodePeers::take(const ClusterNode& peer, const caf::actor& actor) {
-  waits_for_call_.erase(peer.address);
   const auto known = actors_.find(peer.id);
   if (known != actors_.end() && known->second == actor) return false;
   forget(peer.id);
+  waits_for_call_.erase(peer.address);
+  hear_of(peer.id, peer.address);
   actors_[peer.id] = actor;
   connected_at_[peer.id] = peer.address;
   nodes_by_process_[actor.node()] = peer.id;
@@ -24,6 +25,7 @@ bool NodePeers::forget(ClusterNodeId peer) {
   const auto known = actors_.find(peer);
   if (known == actors_.end()) return false;
   nodes_by_process_.erase(known->second.node());
+  waits_for_call_[connected_at_.at(peer)] = steady_now() + (options_.first_call - options_.call_interval);
   connected_at_.erase(peer);
   actors_.erase(known);
   return true;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include <weir/base/text.hpp>
 #include <weir/coordination/protocol.hpp>
 
 namespace weir {
@@ -35,6 +34,7 @@ Result<void> Membership::join(const NodeAnnouncement& node, ProcessingTime now) 
   if (node.incarnation <= newest_incarnation(id)) return over(id, node.node.name, node.incarnation);
   if (found != members_.end()) bury(found, "node " + name + " restarted");
   bury_at_address(node.node);
+  goodbyes_.erase(id);
   members_.emplace(id, ClusterMember{node, Status::Up, ClusterMember::Intent::Stay, now, {}});
   events_.push_back(membership::NodeUp{node});
   return {};
@@ -43,16 +43,67 @@ Result<void> Membership::join(const NodeAnnouncement& node, ProcessingTime now) 
 Result<void> Membership::heartbeat(ClusterNodeId id, std::uint64_t incarnation, ProcessingTime now) {
   const auto found = find(id, incarnation);
   if (found == members_.end()) return over(id, "", incarnation);
-  found->second.heard = now;
+  ClusterMember& member = found->second;
+  member.heard = now;
+  if (member.status == Status::Suspect && member.link == ClusterMember::Link::Open) {
+    member.status = Status::Up;
+    events_.emplace_back(membership::NodeUp{member.node});
+  }
   return {};
 }
 
 void Membership::connection_lost(ClusterNodeId id, std::uint64_t incarnation, ProcessingTime now) {
   const auto found = find(id, incarnation);
-  if (found == members_.end() || found->second.status == Status::Suspect) return;
-  found->second.status = Status::Suspect;
-  found->second.lost = now;
-  events_.push_back(membership::NodeSuspect{id});
+  if (found == members_.end() || found->second.link != ClusterMember::Link::Open) return;
+  ClusterMember& member = found->second;
+  // Heartbeats are at most half a timeout apart, and the transport closes a silent connection after a whole timeout.
+  const bool was_heard = member.status == Status::Up && now - member.heard < options_.timeout * 3 / 4;
+  member.link = was_heard ? ClusterMember::Link::Closed : ClusterMember::Link::TimedOut;
+  suspect(member, now);
+}
+
+void Membership::suspect(ClusterMember& member, ProcessingTime now) {
+  if (std::exchange(member.status, Status::Suspect) == Status::Suspect) return;
+  member.lost = now;
+  events_.emplace_back(membership::NodeSuspect{member.node.node.id});
+}
+
+void Membership::call_failed(const std::string& address, CallFailure failure) {
+  using enum ClusterMember::Link;
+  for (auto& [id, member] : members_) {
+    const bool was_closed = member.link == Closed || member.link == Refused;
+    if (was_closed && member.node.node.address == address) member.link = failure == CallFailure::Refused ? Refused : Closed;
+  }
+}
+
+void Membership::peer_hears(ClusterNodeId id, std::vector<ClusterNodeId> heard, ProcessingTime now) {
+  const auto found = members_.find(id);
+  if (found == members_.end()) return;
+  std::ranges::sort(heard);
+  std::vector<ClusterNodeId> unheard;
+  for (const auto& [other, member] : members_) {
+    if (other != id && !std::ranges::binary_search(heard, other)) unheard.push_back(other);
+  }
+  unheard_changed_ |= unheard != found->second.unheard;
+  found->second.unheard = std::move(unheard);
+  std::erase_if(goodbyes_,
+                [&](const auto& left) { return now - left.second > options_.grace && std::ranges::binary_search(heard, left.first); });
+}
+
+bool Membership::is_heard_by_a_peer(ClusterNodeId id) const {
+  return std::ranges::any_of(members_, [&](const auto& peer) {
+    return peer.first != id && peer.second.status == Status::Up && !std::ranges::binary_search(peer.second.unheard, id);
+  });
+}
+
+bool Membership::declare_dead(ClusterNodeId id, std::uint64_t incarnation, const std::string& why) {
+  if (incarnation < newest_incarnation(id)) return false;
+  const auto found = members_.find(id);
+  const bool is_member = found != members_.end();
+  if (is_member) bury(found, why);
+  over_[id] = incarnation;
+  goodbyes_.erase(id);
+  return is_member;
 }
 
 void Membership::drain(ClusterNodeId id, std::uint64_t incarnation) {
@@ -62,10 +113,11 @@ void Membership::drain(ClusterNodeId id, std::uint64_t incarnation) {
   events_.push_back(membership::NodeDraining{id});
 }
 
-void Membership::leave(ClusterNodeId id, std::uint64_t incarnation) {
+void Membership::leave(ClusterNodeId id, std::uint64_t incarnation, ProcessingTime now) {
   const auto found = find(id, incarnation);
   if (found == members_.end()) return;
   over_[id] = incarnation;
+  goodbyes_[id] = now;
   events_.push_back(membership::NodeLeft{found->second.node.node, incarnation});
   members_.erase(found);
 }
@@ -80,21 +132,20 @@ void Membership::renew(std::uint64_t incarnation) {
 void Membership::tick(ProcessingTime now) {
   const bool paused = now - ticked_ > options_.timeout / 2;
   ticked_ = now;
-  for (auto member = members_.begin(); member != members_.end();) {
-    ClusterMember& one = member->second;
-    if (paused) {
-      one.heard = now;
-      one.lost = now;
-    }
-    const std::string name = "node " + in_quotes(one.node.node.name);
-    if (one.status == Status::Suspect && now - one.lost >= options_.grace) {
-      member = bury(member, name + " lost its connection and did not reconnect within " + to_text(options_.grace));
-    } else if (now - one.heard >= options_.timeout) {
-      member = bury(member, name + " was silent for " + to_text(options_.timeout));
-    } else {
-      ++member;
-    }
+  for (auto& [id, member] : members_) {
+    if (paused) member.heard = member.lost = now;
+    if (now - member.heard >= options_.timeout) suspect(member, now);
   }
+}
+
+std::vector<MembershipEvent> Membership::take_events() {
+  unheard_changed_ = false;
+  return std::exchange(events_, {});
+}
+
+const ClusterMember* Membership::member_at(const std::string& address) const {
+  const auto found = std::ranges::find_if(members_, [&](const auto& entry) { return entry.second.node.node.address == address; });
+  return found == members_.end() ? nullptr : &found->second;
 }
 
 const ClusterMember* Membership::member(ClusterNodeId id) const {
@@ -129,6 +180,7 @@ void Membership::bury_at_address(const ClusterNode& node) {
 
 void Membership::back(ClusterMember& member, ProcessingTime now) {
   member.heard = now;
+  member.link = ClusterMember::Link::Open;
   if (member.status == Status::Up) return;
   member.status = Status::Up;
   events_.push_back(membership::NodeReturned{member.node.node.id});
