@@ -2,11 +2,13 @@
 
 #include <caf/all.hpp>
 
+#include <weir/actors/quorum_recovery.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/protocol.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/lease_messages.hpp>
+#include <weir/wire/recovery_messages.hpp>
 
 namespace weir {
 namespace {
@@ -49,6 +51,11 @@ template <NamedRecord M, class Act>
 bool handle_member_packet(const message::Packet& packet, const Act& act) {
   message::on<M>(packet, act);
   return packet.kind == name_of<M>();
+}
+
+std::string rejoin_advice(const wire::ClusterRecovered& recovered) {
+  return "its cluster was recovered without it; run 'weir recover --data DIR --rejoin " + recovered.cluster +
+         " --force', then start it again";
 }
 
 }  // namespace
@@ -128,6 +135,7 @@ bool NodeMembers::on_packet(const message::Packet& packet, const caf::strong_act
   const auto other = [&] { return caf::actor_cast<caf::actor>(sender); };
   return handle_member_packet<wire::NodeHello>(packet, [&](const auto& m) { on_hello(m, other()); }) ||
          handle_member_packet<wire::Refused>(packet, [&](const auto& m) { on_refused(from(), m, other()); }) ||
+         handle_member_packet<wire::ClusterRecovered>(packet, [&](const auto& m) { options_.services->fail_node(rejoin_advice(m)); }) ||
          handle_member_packet<wire::Heartbeat>(packet, [&](const auto& m) { on_heartbeat(from(), m); }) ||
          handle_member_packet<wire::Leaving>(packet, [&](const auto& m) { protocol_.on_goodbye(from(), {m.incarnation}, steady_now()); }) ||
          handle_member_packet<LeaseMessage>(packet, [&](const auto& m) { protocol_.on_lease(from(), m, steady_now()); });
@@ -136,6 +144,8 @@ bool NodeMembers::on_packet(const message::Packet& packet, const caf::strong_act
 void NodeMembers::on_hello(const wire::NodeHello& hello, const caf::actor& other) {
   if (leaving_) return;
   if (!cluster_.empty() && !hello.cluster.empty() && hello.cluster != cluster_) {
+    if (std::ranges::count(former_cluster_ids(*options_.entries->get(), cluster_), hello.cluster) != 0)
+      node_->send(other, message::make_packet(0, 0, wire::ClusterRecovered{cluster_}));
     return tell(other, membership::Refusal{"node '" + options_.self.node.name +
                                            "' belongs to another cluster than the connecting node; to add the connecting node, start it "
                                            "with an empty --data and --join"});
