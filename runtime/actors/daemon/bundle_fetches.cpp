@@ -30,7 +30,11 @@ void BundleFetches::fetch(const BundleCall& call, std::vector<std::uint64_t> hol
 void BundleFetches::tick() {
   std::vector<std::string> stalled;
   for (auto& [bundle, fetch] : fetches_) {
-    if (std::exchange(fetch.heard, false) || fetch.calls.empty() || fetch.asked == 0 || fetch.holders.empty()) continue;
+    if (fetch.asked == 0) continue;
+    const bool is_overdue = ++fetch.silent_ticks > fetch.allowed_ticks;
+    const bool is_urgent = fetch.silent_ticks > 1 && !fetch.calls.empty() && !fetch.holders.empty();
+    if (!is_overdue && !is_urgent) continue;
+    if (is_overdue) fetch.allowed_ticks *= 2;
     fetch.holders.insert(fetch.holders.begin(), fetch.asked);
     stalled.push_back(bundle);
   }
@@ -46,7 +50,7 @@ void BundleFetches::forget(JobId job, std::uint64_t up_to) {
 void BundleFetches::ask_next(const std::string& bundle) {
   Fetch& fetch = fetches_.at(bundle);
   fetch.bytes.clear();
-  fetch.heard = true;
+  fetch.silent_ticks = 0;
   while (!fetch.holders.empty()) {
     const ClusterNodeId holder = fetch.holders.back();
     fetch.holders.pop_back();
@@ -76,7 +80,7 @@ void BundleFetches::on_piece(ClusterNodeId from, const wire::BundlePiece& piece)
   Fetch& fetch = found->second;
   if (!piece.error.empty() || fetch.bytes.size() + piece.bytes.size() > kMostBytes) return ask_next(piece.sha256);
   fetch.bytes += piece.bytes;
-  fetch.heard = true;
+  fetch.silent_ticks = 0;
   if (piece.bytes.empty()) {
     fetch.asked = 0;
     effects_.keep(piece.sha256, std::exchange(fetch.bytes, {}));

@@ -42,7 +42,7 @@ class BundleFetches {
   void want(Start start);
   void copy(const wire::KeepBundle& wanted);
   void fetch(const BundleCall& call, std::vector<std::uint64_t> holders);
-  /// A person waits for a call, so a holder that has sent nothing for a whole tick is asked again after the others.
+  /// A silent holder is asked again after the others. It gets one whole tick if a person waits, and otherwise a growing number of them.
   void tick();
   /// Workers of the job up to this attempt wait no more.
   void forget(JobId job, std::uint64_t up_to);
@@ -59,7 +59,8 @@ class BundleFetches {
     std::string bytes;                   // so far
     std::vector<Start> waiting;
     std::vector<BundleCall> calls;
-    bool heard = true;  // since the last tick, or only just asked
+    std::uint64_t silent_ticks = 0;  // since the last request
+    std::uint64_t allowed_ticks = 3;
   };
 
   void ask_next(const std::string& bundle);

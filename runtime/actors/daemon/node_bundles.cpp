@@ -38,14 +38,29 @@ void NodeBundles::fetch(const BundleCall& call) {
 
 void NodeBundles::forget_others(const wire::KnownJobs& known, std::set<std::string> kept) {
   kept.insert(known.bundles.begin(), known.bundles.end());
-  options_.services->forget_bundles(kept);
+  in_background([services = options_.services, known, kept = std::move(kept)] {
+    services->forget_bundles(kept);
+    services->forget_logs(known);
+  });
 }
 
 void NodeBundles::on_fetch(ClusterNodeId node, const wire::FetchBundle& fetch) {
-  auto piece = options_.services->read_bundle(fetch.sha256, fetch.offset, kPieceBytes);
-  const wire::BundlePiece answer = piece ? wire::BundlePiece{fetch.sha256, fetch.offset, std::move(*piece), ""}
-                                         : wire::BundlePiece{fetch.sha256, fetch.offset, "", piece.error().message};
-  node_->send(*options_.peers->find(node), message::make_packet(0, 0, answer));
+  in_background([services = options_.services, self = caf::actor_cast<caf::actor>(node_), asker = *options_.peers->find(node), fetch] {
+    auto piece = services->read_bundle(fetch.sha256, fetch.offset, kPieceBytes);
+    const wire::BundlePiece answer = piece ? wire::BundlePiece{fetch.sha256, fetch.offset, std::move(*piece), ""}
+                                           : wire::BundlePiece{fetch.sha256, fetch.offset, "", piece.error().message};
+    caf::send_as(self, asker, message::make_packet(0, 0, answer));
+  });
+}
+
+void NodeBundles::in_background(std::function<void()> work) {
+  files_.run([services = options_.services, work = std::move(work)] {
+    try {
+      work();
+    } catch (...) {
+      services->log(NodeServices::Level::Error, current_exception_text());
+    }
+  });
 }
 
 void NodeBundles::on_kept(const message::BundleKept& kept) {

@@ -55,7 +55,7 @@ class NodeBundles {
   BundleFetches::Asked ask(ClusterNodeId holder, const wire::FetchBundle& fetch);
   /// Once a heartbeat.
   void tick() { fetches_.tick(); }
-  /// Removes the bundles that no job has, except those in `kept`.
+  /// Removes the bundles that no job has, except those in `kept`, and the logs of forgotten jobs.
   void forget_others(const wire::KnownJobs& known, std::set<std::string> kept);
 
   /// Another node wants a piece.
@@ -67,11 +67,13 @@ class NodeBundles {
 
  private:
   BundleFetches::Effects effects();
+  void in_background(std::function<void()> work);
   void keep(const std::string& bundle, std::string bytes);
 
   caf::event_based_actor* node_;
   NodeBundlesOptions options_;
   BundleFetches fetches_;
+  SerialThread files_;  // reads and removals, which must wait neither in the actor nor behind checkpoints
 };
 
 }  // namespace weir

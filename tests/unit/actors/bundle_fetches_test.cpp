@@ -166,6 +166,15 @@ TEST_CASE("a request goes on to the next holder when one hangs, and back when no
   CHECK(bench.asked == Asked{{1, 0}, {2, 0}, {1, 0}});
 }
 
+TEST_CASE("a worker's fetch leaves a silent holder, and gives the next one more time") {
+  Bench bench;
+  bench.want(1);
+  for (int tick = 0; tick < 10; ++tick) bench.fetches.tick();
+  CHECK(bench.asked.size() == 2);
+  bench.fetches.tick();
+  CHECK(bench.asked.size() == 3);
+}
+
 TEST_CASE("a worker that joins a request's fetch has its own holders asked") {
   Bench bench;
   bench.fetches.fetch({"b", [] {}}, {3});
