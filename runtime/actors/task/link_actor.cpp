@@ -23,7 +23,11 @@ class Link {
     flush();
   }
 
-  void call(const message::Call& call) { greet(call.worker); }
+  /// The connection may break before the other end answers.
+  void call(const message::Call& call) {
+    self_->monitor(call.worker);
+    greet(call.worker);
+  }
 
   void called(const message::Called& called) {
     greet(called.peer);
