@@ -8,13 +8,14 @@
 
 #include <glob.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
 namespace {
 
-[[noreturn]] void fail(const std::string& path, const std::string& reason) {
-  throw PermanentFailure("cannot read " + path + ": " + reason);
+[[noreturn]] void fail(const std::string& path, const std::string& reason, int error_number = ENOENT) {
+  throw PermanentFailure("cannot read " + path + ": " + reason, system_error_details(error_number, path));
 }
 
 bool is_pattern(const std::string& path) { return path.find_first_of("*?[") != std::string::npos; }
@@ -45,7 +46,8 @@ void for_entries(const std::string& directory, FileListing& listing, const auto&
     if (is_marker(name)) listing.has_markers = listing.has_markers || name == "_SUCCESS";
     else if (name.front() != '.') take(*entry, name);
   }
-  if (error && error != std::errc::no_such_file_or_directory) fail(directory, error.message());  // it may vanish, as a file may
+  if (error && error != std::errc::no_such_file_or_directory)
+    fail(directory, error.message(), error.value());  // it may vanish, as a file may
 }
 
 bool holds_files(const std::string& folder) {
@@ -95,7 +97,8 @@ std::vector<std::string> names_like(const std::string& pattern) {
   std::vector<std::string> names;
   for (std::size_t i = 0; status == 0 && i < found.gl_pathc; ++i) names.emplace_back(found.gl_pathv[i]);
   ::globfree(&found);
-  if (status != 0 && status != GLOB_NOMATCH) fail(pattern, status == GLOB_NOSPACE ? "out of memory" : unreadable);
+  if (status != 0 && status != GLOB_NOMATCH)
+    fail(pattern, status == GLOB_NOSPACE ? "out of memory" : unreadable, status == GLOB_NOSPACE ? ENOMEM : EACCES);
   return names;
 }
 
@@ -190,7 +193,7 @@ void require_files(const std::string& path, const FileListing& listing, Follow f
       fail(path, fixed_directory(path).string() + " is not a directory");
     }
   } else {
-    fail(path, error ? error.message() : std::strerror(ENOENT));
+    fail(path, error ? error.message() : std::strerror(ENOENT), error ? error.value() : ENOENT);
   }
 }
 

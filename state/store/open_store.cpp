@@ -44,7 +44,8 @@ Result<void> check_savepoint(const fs::path& directory) {
   std::error_code error;
   const fs::file_status status = fs::status(directory, error);
   if (status.type() == fs::file_type::not_found) {
-    return Error{"there is no savepoint at " + directory.string() + ": no such directory"};
+    return Error{"there is no savepoint at " + directory.string() + ": no such directory",
+                 system_error_details(ENOENT, directory.string())};
   }
   if (!fs::is_directory(status)) {
     return Error{directory.string() + " is not a savepoint: " + (error ? error.message() : "it is not a directory")};
