@@ -65,7 +65,7 @@ weir_add_layer(state state ON encoding PRIVATE CapnProto::capnp LMDB::lmdb)
 weir_add_layer(consensus runtime/consensus ON state PRIVATE CapnProto::capnp Raft::raft)
 weir_add_layer(dataflow runtime/dataflow ON state)
 weir_add_layer(graph runtime/graph ON dataflow)
-weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster diagnosis health membership placement)
+weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster diagnosis health membership placement quarantine)
 weir_add_layer(wire runtime/wire ON coordination PRIVATE CapnProto::capnp CLUSTER cluster CLUSTER_ON coordination_cluster)
 weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS OpenSSL::SSL
   CLUSTER admin backup daemon leader membership net placement store worker CLUSTER_ON wire_cluster consensus)

@@ -7,6 +7,7 @@
 
 #include <caf/all.hpp>
 
+#include <weir/actors/part_store.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/wire/control.hpp>
 
@@ -16,8 +17,8 @@ namespace {
 std::set<JobId> stored_jobs(const std::filesystem::path& directory) {
   std::set<JobId> jobs;
   std::error_code none;
-  for (const auto& entry : std::filesystem::directory_iterator(directory, none)) {
-    if (const auto job = parse_whole<JobId>(entry.path().filename().string())) jobs.insert(*job);
+  for (std::filesystem::directory_iterator entry(directory, none), end; entry != end; entry.increment(none)) {
+    if (const auto job = parse_whole<JobId>(entry->path().filename().string())) jobs.insert(*job);
   }
   return jobs;
 }
@@ -50,20 +51,28 @@ const caf::actor& NodeStores::store_of(JobId job) {
     const auto directory = options_.directory / std::to_string(job);
     StoreActorOptions options{options_.self, job, directory, options_.limit_bytes, options_.disk, others_, options_.savepoints};
     options.remote_folder = options_.remote_folder;
+    options.activity = probe_.activity();
     store = node_->spawn<caf::linked>(store_actor, std::move(options));
   }
   return store;
 }
 
 void NodeStores::forget_others(const wire::KnownJobs& known) {
-  const std::set<JobId> wanted(known.jobs.begin(), known.jobs.end());
-  std::set<JobId> here = stored_jobs(options_.directory);
-  for (const auto& [job, store] : stores_) here.insert(job);  // what it was told to write may not be there yet
-  for (const JobId job : here) {
-    if (job >= known.next || wanted.contains(job)) continue;
-    node_->send(store_of(job), message::ForgetParts{});
-    stores_.erase(job);
-  }
+  std::set<JobId> spared(known.jobs.begin(), known.jobs.end());
+  std::erase_if(stores_, [&](const auto& store) {
+    if (store.first >= known.next || !spared.insert(store.first).second) return false;
+    node_->send(store.second, message::ForgetParts{});  // it removes its directory after its pending writes
+    return true;
+  });
+  options_.disk->run([directory = options_.directory, spared = std::move(spared), next = known.next] {
+    for (const JobId job : stored_jobs(directory)) {
+      if (job < next && !spared.contains(job)) JobPartStore(job, directory / std::to_string(job)).remove();
+    }
+  });
+}
+
+void NodeStores::tick(ProcessingTime now) {
+  if (!others_->empty()) probe_.tick(now);
 }
 
 void NodeStores::meet(const NodeActors& others) {

@@ -40,6 +40,9 @@ class NodeStores {
   void forget_others(const wire::KnownJobs& known);
   /// Other nodes came or went.
   void meet(const NodeActors& others);
+  /// Probes the disk, unless this node is alone.
+  void tick(ProcessingTime now);
+  DiskReport disk_report() const { return others_->empty() ? DiskReport() : probe_.report(); }
 
  private:
   const caf::actor& store_of(JobId job);
@@ -48,6 +51,7 @@ class NodeStores {
   NodeStoresOptions options_;
   std::shared_ptr<const NodeActors> others_ = std::make_shared<const NodeActors>();
   std::map<JobId, caf::actor> stores_;
+  DiskProbe probe_{options_.directory};
 };
 
 }  // namespace weir

@@ -14,6 +14,8 @@
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/text.hpp>
+#include <weir/coordination/store_deadlines.hpp>
 #include <weir/state/part_list.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/copy_messages.hpp>
@@ -23,7 +25,7 @@
 namespace weir {
 namespace {
 
-/// To the store itself: the disk's thread has done something for it.
+/// To the store itself: the disk's thread has done something for it, or its timer has expired.
 struct DiskDone {
   std::function<void()> then;
 };
@@ -50,7 +52,9 @@ class Store {
   /// The one catch site of the store: what one request brings about costs that request.
   void on_packet(const message::Packet& packet) {
     try {
+      note_progress();
       take(packet);
+      arm();
     } catch (...) {
       const std::string why = current_exception_text();
       dispatch<wire::StoreParts>(
@@ -75,9 +79,7 @@ class Store {
       transfer_.close();
       on_disk([](JobPartStore& store) { store.close(); });
     });
-    dispatch<wire::UploadRequest>(packet, [&](const auto& m) {
-      transfer_.answer(m, [this, leader = asker()](const wire::UploadReply& reply) { tell(leader, 0, reply); });
-    });
+    dispatch<wire::UploadRequest>(packet, [&](const auto& m) { on_upload(m); });
     dispatch<wire::PacketPiece>(packet, [&](const auto& m) { on_piece(packet, m); });
     dispatch<wire::PieceTaken>(packet, [&](const auto& m) { on_piece_taken(m); });
   }
@@ -97,15 +99,8 @@ class Store {
     std::erase_if(joiners_, [&](const auto& entry) { return is_gone(entry.first.first); });
     // Nobody waits for an answer over a connection that is gone; pieces of it would never be acknowledged.
     std::erase_if(reading_, [&](const auto& entry) { return entry.second.for_store && is_gone(entry.second.asker.node()); });
-    for (auto next = storing_.begin(); next != storing_.end();) {
-      auto one = next++;
-      const auto has_left = [&](ClusterNodeId node) { return node != options_.node && !options_.others->contains(node); };
-      if (std::ranges::any_of(one->second.waiting, has_left)) finish_storing(one, {kKeeperGone});
-    }
-    for (auto next = reading_.begin(); next != reading_.end();) {
-      auto one = next++;
-      std::erase_if(one->second.waiting, [&](ClusterNodeId node) { return !options_.others->contains(node); });
-      finish_reading(one);
+    for (const ClusterNodeId node : awaited()) {
+      if (node != options_.node && !options_.others->contains(node)) stop_waiting(node, {kKeeperGone}, 0);
     }
   }
 
@@ -122,9 +117,11 @@ class Store {
     std::uint64_t request = 0;
     bool for_store = false;  // of another node
     std::set<wire::PartName> missing;
-    bool read_here = false;
-    std::vector<wire::PartBytes> found;
-    std::set<ClusterNodeId> waiting;
+    std::set<ClusterNodeId> waiting;  // nodes, this one among them
+    enum class Stage : std::uint8_t { Here, Everywhere, Downloading } stage = Stage::Here;
+    std::vector<wire::PartBytes> found = {};
+    Duration age{0};
+    std::string local_error = {};
   };
 
   struct Copying {
@@ -172,11 +169,78 @@ class Store {
     send_pieces(cutter->second);
   }
 
+  std::set<ClusterNodeId> awaited() const {
+    std::set<ClusterNodeId> nodes;
+    for (const auto& [number, one] : storing_) nodes.insert(one.waiting.begin(), one.waiting.end());
+    for (const auto& [number, one] : reading_) nodes.insert(one.waiting.begin(), one.waiting.end());
+    return nodes;
+  }
+
+  void note_progress() {
+    for (const auto& [node, other] : *options_.others) {
+      if (same_node(other)) deadlines_.progressed(node);
+    }
+  }
+
+  /// The timer runs only while something is outstanding.
+  void arm() {
+    const bool is_idle = storing_.empty() && reading_.empty() && !upload_ && !exports_.is_running();
+    if (is_idle || std::exchange(is_armed_, true)) return;
+    self_->delayed_send(self_, StoreDeadlines::kTick, DiskDone{[this] { tick(); }});
+  }
+
+  void tick() {
+    is_armed_ = false;
+    arm();
+    exports_.tick(StoreDeadlines::kTick);
+    if (options_.others->empty()) return;  // no other disk could do better
+    const std::uint64_t operations = options_.activity->operations;
+    if (std::exchange(operations_, operations) != operations) deadlines_.progressed(options_.node);
+    for (const auto& [node, waited] : deadlines_.tick(awaited()))
+      stop_waiting(node, {"a checkpoint store has made no progress for " + to_text(waited), error_codes::kDiskTimeout}, node);
+    for (auto& [number, reading] : reading_) {
+      reading.age += StoreDeadlines::kTick;
+      if (reading.age >= StoreDeadlines::kHedgeAfter && ask_others(number, reading)) is_disk_behind_ = true;
+    }
+    if (upload_ && options_.activity->is_hung) refuse_upload();
+  }
+
+  /// Writes that wait for the node fail, and reads continue without it.
+  void stop_waiting(ClusterNodeId node, const Error& why, ClusterNodeId blamed) {
+    for (auto next = storing_.begin(); next != storing_.end();) {
+      const auto one = next++;
+      if (one->second.waiting.contains(node)) finish_storing(one, why, blamed);
+    }
+    for (auto next = reading_.begin(); next != reading_.end();) {
+      const auto one = next++;
+      if (one->second.waiting.erase(node) > 0) finish_reading(one);
+    }
+  }
+
+  void on_upload(const wire::UploadRequest& request) {
+    upload_ = {asker(), request.request};
+    if (options_.activity->is_hung && !options_.others->empty()) return refuse_upload();
+    transfer_.answer(request, [this, leader = asker()](const wire::UploadReply& reply) {
+      if (upload_ && upload_->second == reply.request) upload_.reset();
+      tell(leader, 0, reply);
+    });
+  }
+
+  /// The leader then uploads the replicas of other nodes.
+  void refuse_upload() {
+    if (const auto upload = std::exchange(upload_, std::nullopt))
+      tell(upload->first, 0, wire::UploadReply{upload->second, "", "its disk does not respond"});
+  }
+
   /// Does `work` with the disk, and then `then` with what came of it, as this actor.
   template <class Work, class Then>
   void with_disk(Work work, Then then) {
-    on_thread(
-        *options_.disk, [parts = parts_, work = std::move(work)] { return work(*parts); }, std::move(then));
+    auto counted = [parts = parts_, activity = options_.activity, work = std::move(work)] {
+      auto result = work(*parts);
+      ++activity->operations;
+      return result;
+    };
+    on_thread(*options_.disk, std::move(counted), std::move(then));
   }
   template <class Work, class Then>
   void on_thread(SerialThread& thread, Work work, Then then) {
@@ -184,6 +248,18 @@ class Store {
       auto result = attempt_at(work);
       caf::anon_send(self, DiskDone{[then, result = std::move(result)]() mutable { then(std::move(result)); }});
     });
+  }
+
+  /// Like with_disk(), for one of the store's functions that write parts.
+  template <class Write, class Then>
+  void write_parts(Write write, const std::vector<wire::PartBytes>& parts, Then then) {
+    for (const wire::PartBytes& part : parts) newest_written_ = std::max(newest_written_, part.checkpoint);
+    auto work = [write, parts, activity = options_.activity](JobPartStore& store) {
+      Result<void> written = (store.*write)(parts);
+      for (const wire::PartBytes& part : parts) activity->stored_bytes += part.bytes.size();
+      return written;
+    };
+    with_disk(std::move(work), std::move(then));
   }
 
   template <class Work>
@@ -211,8 +287,7 @@ class Store {
     }
     if (waiting.empty()) return finish_storing(one, {request.parts.empty() ? "" : "no node was assigned to store the checkpoint parts"});
     if (!waiting.contains(options_.node)) return;
-    with_disk([parts = request.parts](JobPartStore& store) { return store.write(parts); },
-              [this, number](const Result<void>& written) { on_written(number, written); });
+    write_parts(&JobPartStore::write, request.parts, [this, number](const Result<void>& written) { on_written(number, written); });
   }
 
   void on_written(std::uint64_t number, const Result<void>& written) {
@@ -248,64 +323,70 @@ class Store {
 
   void on_read(const message::Packet& packet, const wire::ReadParts& request) {
     const std::uint64_t number = ++last_number_;
-    reading_.emplace(number, Reading{asker(), packet.attempt, request.request, !request.ask_others, {}, false, {}, {}});
+    Reading& reading = reading_[number];
+    reading = {asker(),        packet.attempt, request.request, !request.ask_others, {request.parts.begin(), request.parts.end()},
+               {options_.node}};
     with_disk([names = request.parts](JobPartStore& store) -> Result<JobPartStore::Found> { return store.read(names); },
-              [this, number, ask_others = request.ask_others](Result<JobPartStore::Found> found) {
-                on_read_here(number, std::move(found), ask_others);
-              });
+              [this, number](Result<JobPartStore::Found> found) { on_read_here(number, std::move(found)); });
+    if (is_disk_behind_ || options_.activity->is_hung) ask_others(number, reading);
   }
 
-  void on_read_here(std::uint64_t number, Result<JobPartStore::Found> result, bool ask_others) {
+  /// Returns false if they have been asked already, or must not be asked.
+  bool ask_others(std::uint64_t number, Reading& reading) {
+    if (reading.for_store || reading.stage != Reading::Stage::Here) return false;
+    reading.stage = Reading::Stage::Everywhere;
+    const wire::ReadParts request{number, {reading.missing.begin(), reading.missing.end()}, false};
+    for (const auto& [node, other] : *options_.others) {
+      reading.waiting.insert(node);
+      tell_store(other, reading.attempt, request);
+    }
+    return true;
+  }
+
+  static void add_parts(Reading& reading, std::vector<wire::PartBytes> parts) {
+    for (wire::PartBytes& part : parts) {
+      if (reading.missing.erase({part.checkpoint, part.node, part.index, part.sequence}) > 0) reading.found.push_back(std::move(part));
+    }
+  }
+
+  void on_read_here(std::uint64_t number, Result<JobPartStore::Found> result) {
     const auto one = reading_.find(number);
     if (one == reading_.end()) return;
-    Reading& reading = one->second;
-    if (!result) {
-      tell(reading.asker, reading.attempt, wire::PartsRead{reading.request, {}, result.error().message});
-      return (void)reading_.erase(one);
-    }
-    JobPartStore::Found found = std::move(result).or_throw();
-    reading.found = std::move(found.parts);
-    if (ask_others && !found.missing.empty()) {
-      reading.missing.insert(found.missing.begin(), found.missing.end());
-      for (const auto& [node, other] : *options_.others) {
-        reading.waiting.insert(node);
-        tell_store(other, reading.attempt, wire::ReadParts{number, found.missing, false});
-      }
-    }
-    reading.read_here = true;
+    is_disk_behind_ = false;
+    if (result) add_parts(one->second, std::move(result).or_throw().parts);
+    else one->second.local_error = "; " + result.error().message;
+    one->second.waiting.erase(options_.node);
     finish_reading(one);
   }
 
   void on_parts(const wire::PartsRead& parts) {
     const auto one = reading_.find(parts.request);
     if (one == reading_.end()) return;
-    for (const wire::PartBytes& part : parts.parts) {
-      if (one->second.missing.erase({part.checkpoint, part.node, part.index, part.sequence}) > 0) one->second.found.push_back(part);
-    }
+    add_parts(one->second, parts.parts);
     std::erase_if(one->second.waiting, [&](ClusterNodeId node) {
       const auto other = options_.others->find(node);
-      return other == options_.others->end() || same_node(other->second);
+      return other != options_.others->end() && same_node(other->second);
     });
     finish_reading(one);
   }
 
   void finish_reading(std::map<std::uint64_t, Reading>::iterator one) {
     Reading& reading = one->second;
-    if (!reading.read_here || (!reading.missing.empty() && !reading.waiting.empty())) return;
+    if (reading.stage == Reading::Stage::Downloading) return;
+    if (reading.for_store) reading.missing.clear();  // the asker looks for the rest
+    if (!reading.missing.empty()) ask_others(one->first, reading);
+    if (!reading.missing.empty() && !reading.waiting.empty()) return;
     if (reading.missing.empty() || !transfer_.has_folder()) return answer_reading(one, {});
-    reading.read_here = false;  // until the download has ended
+    reading.stage = Reading::Stage::Downloading;
     transfer_.download(reading.missing, [this, number = one->first](const auto& parts) { on_downloaded(number, parts); });
   }
 
   /// The parts stay here, so that the next checkpoint can build on them.
   void on_downloaded(std::uint64_t number, const backup::StorageResult<std::vector<wire::PartBytes>>& parts) {
     if (!parts) return answer_reading(reading_.find(number), ", and cannot be downloaded: " + parts.error().message);
-    Reading& reading = reading_.at(number);
-    for (const wire::PartBytes& part : *parts) {
-      if (reading.missing.erase({part.checkpoint, part.node, part.index, part.sequence}) > 0) reading.found.push_back(part);
-    }
-    with_disk([copies = *parts](JobPartStore& store) { return store.write_copies(copies); },
-              [this, number](const Result<void>&) { answer_reading(reading_.find(number), ", nor in the checkpoint directory"); });
+    add_parts(reading_.at(number), *parts);
+    write_parts(&JobPartStore::write_copies, *parts,
+                [this, number](const Result<void>&) { answer_reading(reading_.find(number), ", nor in the checkpoint directory"); });
   }
 
   void answer_reading(std::map<std::uint64_t, Reading>::iterator one, const std::string& of_download) {
@@ -313,7 +394,7 @@ class Store {
     std::string error;
     if (!reading.missing.empty()) {
       error = "part " + describe(*reading.missing.begin()) + " and " + std::to_string(reading.missing.size() - 1) +
-              " others are not available on any running node" + of_download;
+              " others are not available on any running node" + of_download + reading.local_error;
     }
     const wire::PartsRead answer{reading.request, std::move(reading.found), error};
     reading.for_store ? tell_store(reading.asker, reading.attempt, answer) : tell(reading.asker, reading.attempt, answer);
@@ -341,11 +422,10 @@ class Store {
     wire::ListsCopied copied{one.mapped().round, {}};
     std::ranges::copy_if(read.parts, std::back_inserter(copied.lists),
                          [](const auto& part) { return is_part_list({.sequence = part.sequence}); });
-    with_disk([parts = read.parts](JobPartStore& store) { return store.write_copies(parts); },
-              [this, copying = one.mapped(), copied](const Result<void>& written) {
-                if (written && !copied.lists.empty()) return tell(copying.asker, copying.attempt, copied);
-                tell(copying.asker, copying.attempt, wire::PartsCopied{copying.round, written ? "" : written.error().message});
-              });
+    write_parts(&JobPartStore::write_copies, read.parts, [this, copying = one.mapped(), copied](const Result<void>& written) {
+      if (written && !copied.lists.empty()) return tell(copying.asker, copying.attempt, copied);
+      tell(copying.asker, copying.attempt, wire::PartsCopied{copying.round, written ? "" : written.error().message});
+    });
   }
 
   // What fails in these costs room, or a copy, and is tried again with the next checkpoint.
@@ -353,7 +433,13 @@ class Store {
   void on_keep(const wire::KeepParts& keep) {
     const auto manifest = decode(keep.manifest);
     if (!manifest) return;
-    on_disk([manifest = *manifest, retained = keep.retained](JobPartStore& store) { (void)store.keep(manifest, retained); });
+    // A quarantined disk gets no parts, so it does not slow the checkpoints down, and its queue would grow without bound.
+    constexpr std::uint32_t kMostQueuedKeeps = 2;
+    if (queued_keeps_ >= kMostQueuedKeeps && newest_written_ <= newest_kept_) return;
+    ++queued_keeps_;
+    newest_kept_ = manifest->checkpoint;
+    with_disk([manifest = *manifest, retained = keep.retained](JobPartStore& store) { return store.keep(manifest, retained); },
+              [this](const Result<void>&) { --queued_keeps_; });
   }
 
   void on_drop(const wire::DropParts& drop) {
@@ -381,11 +467,12 @@ class Store {
 
   template <class Work>
   void on_disk(Work work) {
-    options_.disk->run([parts = parts_, work = std::move(work)] {
+    options_.disk->run([parts = parts_, activity = options_.activity, work = std::move(work)] {
       (void)attempt_at([&]() -> Result<void> {
         work(*parts);
         return {};
       });
+      ++activity->operations;
     });
   }
 
@@ -401,6 +488,14 @@ class Store {
   std::map<std::uint64_t, Storing> storing_;
   std::map<std::uint64_t, Reading> reading_;
   std::map<std::uint64_t, Copying> copying_;
+  std::optional<std::pair<caf::actor, std::uint64_t>> upload_;  // the leader and its unanswered request
+  StoreDeadlines deadlines_;
+  bool is_armed_ = false;
+  bool is_disk_behind_ = false;   // other nodes answer reads sooner than this disk
+  std::uint64_t operations_ = 0;  // of the disk, at the last tick
+  CheckpointId newest_written_ = 0;
+  CheckpointId newest_kept_ = 0;
+  std::uint32_t queued_keeps_ = 0;
   std::map<caf::node_id, PacketCutter> cutters_;                          // by the processes of other nodes
   std::map<std::pair<caf::node_id, std::string>, PacketJoiner> joiners_;  // and kinds of packets, since these take different ways
   backup::PartTransfer transfer_{
@@ -411,7 +506,7 @@ class Store {
            [address = self_->address()](std::function<void()> then) {
              if (const auto self = caf::actor_cast<caf::actor>(address)) caf::anon_send(self, DiskDone{std::move(then)});
            }}};
-  ExportQueue exports_{options_.directory.string() + kExportExtension, [this](auto work, auto then) {
+  ExportQueue exports_{options_.directory.string() + kExportExtension, options_.activity, [this](auto work, auto then) {
                          on_thread(options_.savepoints ? *options_.savepoints : *options_.disk, std::move(work), std::move(then));
                        }};
 };

@@ -12,7 +12,8 @@
 //   CloseParts   the job has ended: the store is closed until it is read, unless an upload has leases; all parts stay
 //   ForgetParts  the job was forgotten: all of it is deleted
 //
-// A full or failing disk fails the request. Other nodes come and go; a request that waits for one that goes fails.
+// A full or failing disk fails the request. Other nodes come and go; a request that waits for one that goes fails, and so does
+// one that makes no progress (coordination/store_deadlines.hpp). A read ends as soon as any nodes have supplied all of its parts.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +25,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include <weir/actors/disk_probe.hpp>
 #include <weir/base/serial_thread.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/state/storage_location.hpp>
@@ -45,6 +47,7 @@ struct StoreActorOptions {
   std::shared_ptr<const NodeActors> others;
   SerialThread* savepoints = nullptr;  // where they are written, since parts would wait for a large one; outlives the actor; null: disk
   std::function<StorageLocation(JobId)> remote_folder = {};  // of a job's uploaded checkpoints; empty if it has none
+  std::shared_ptr<DiskActivity> activity = std::make_shared<DiskActivity>();  // shared with the node's probe and its other stores
 };
 
 namespace message {

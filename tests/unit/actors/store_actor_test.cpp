@@ -128,6 +128,11 @@ class TwoNodes {
     ask(wire::StoreParts{99, {1}, {}});
     CHECK(answer<wire::PartsStored>().request == 99);
   }
+  SerialThread& disk() { return disk_; }
+  template <NamedRecord M>
+  M asked_of_other() {
+    return receive<M>(other_);
+  }
   /// What has come to the node that the test plays, and nothing more.
   std::vector<message::Packet> arrived() {
     std::vector<message::Packet> packets;
@@ -221,6 +226,18 @@ TEST_CASE("a large part that another node keeps is read as it was stored") {
   CHECK_MESSAGE(read.error.empty(), read.error);
   REQUIRE(read.parts.size() == 1);
   CHECK(read.parts.front().bytes == part.bytes);
+}
+
+TEST_CASE("a read that waits for a hung disk is answered by another node") {
+  std::optional<Gate> gate;  // outlives the disk's thread
+  TwoNodes nodes(TwoNodes::Second::Played);
+  gate.emplace(nodes.disk());
+  nodes.ask(wire::ReadParts{8, {{1, 2, 3, 4}}, true});
+  nodes.answer_as_other(wire::PartsRead{nodes.asked_of_other<wire::ReadParts>().request, {{1, 2, 3, 4, "replica"}}, ""});
+  const auto read = nodes.answer<wire::PartsRead>();
+  gate->open();
+  REQUIRE(read.parts.size() == 1);
+  CHECK(read.parts.front().bytes == "replica");
 }
 
 TEST_CASE("a savepoint that is wanted while another is written is told of when it is there, and not before") {
