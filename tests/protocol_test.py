@@ -19,6 +19,7 @@ HEADERS = [
     "dataflow/operator_metrics.hpp",
     "dataflow/row_watch.hpp",
     "coordination/health/*.hpp",
+    "coordination/quarantine/disk_watch.hpp",
 ]
 
 Fields = dict[str, str]  # the type of each field, by name

@@ -84,8 +84,9 @@ void list(const Invocation& invocation) {
                    {has_problems ? "PROBLEM" : ""}});
   for (const api::NodeInfo& node : nodes) {
     const std::string role = node.leader ? "leader" : node.votes.value_or(false) ? "voter" : node.eligible ? "eligible" : "worker";
-    table.add({node.name, node.status, role, std::to_string(node.slots), std::to_string(node.slots_used), node.address, node.http,
-               node.version, node.id, node.zone.value_or(""), node.problem ? node.problem->sentence : ""});
+    const std::string status = node.quarantine && node.status == "up" ? "quarantined" : node.status;
+    table.add({node.name, status, role, std::to_string(node.slots), std::to_string(node.slots_used), node.address, node.http, node.version,
+               node.id, node.zone.value_or(""), node.problem ? node.problem->sentence : ""});
   }
   std::cout << table.text();
 }

@@ -140,8 +140,9 @@ struct WorkerFailed {
   bool permanent = false;
   std::string series = {};                   // if the job's code needs another series of Weir than the worker's: that one
   std::optional<ErrorDetails> details = {};  // absent before release 0.22
+  std::optional<std::uint32_t> peer = {};    // if a link has failed: the worker at its other end
 };
-WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series, details);
+WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series, details, peer);
 
 /// How far the attempt is on a worker.
 struct WorkerReport {

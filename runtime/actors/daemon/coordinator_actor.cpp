@@ -160,6 +160,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   }
   const ClusterMonitor* monitor() const override { return &monitor_; }
   ClusterBackup* backup() override { return backup_.get(); }
+  const Quarantine* quarantine() const override { return leading_ ? &leading_->quarantine() : nullptr; }
   std::optional<UploadProgress> upload_progress(JobId job) const override { return backup_ ? backup_->progress(job) : std::nullopt; }
   bool leads() const override { return leading_.has_value(); }
   AdminService& admin() override { return *options_.admin; }

@@ -158,9 +158,11 @@ class Node {
     views_.tick(steady_now());
     code_.tick(steady_now());
     if (options_.local_view != nullptr) options_.local_view->publish(local_view());
+    stores_.tick(steady_now());
     if (++ticks_ % kTicksPerHeartbeat == 1) {
       tell_machine();
       to_leader(std::make_shared<Packet>(message::make_packet(0, 0, wire::EntriesHeld{options_.entries->get()->revision})));
+      to_leader(std::make_shared<Packet>(message::make_packet(0, 0, stores_.disk_report())));
       bundles_.tick();
       members_.call();
     }
@@ -293,7 +295,6 @@ class Node {
   void on_known_jobs(const wire::KnownJobs& known) {
     stores_.forget_others(known);
     bundles_.forget_others(known, code_.needed());
-    options_.services->forget_logs(known);
   }
 
   void on_may_leave(ClusterNodeId leader, const wire::MayLeave& told) {

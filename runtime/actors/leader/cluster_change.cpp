@@ -91,7 +91,7 @@ Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan
   }
   for (std::uint32_t slot = 0; slot < wanted.size(); ++slot) request.wanted[slot] = wanted[slot];
   const std::vector<PlacementNode> nodes = job_.restoring_nodes();
-  auto slots = job_.releases.place(plan.bundle, request, nodes);
+  auto slots = job_.place(plan, request, nodes);
   if (const auto allowed = slots ? job_.slot_claims(plan).check(request.slots) : Result<void>(); !allowed) return allowed.error();
   if (slots || nodes.size() == job_.environment.placement_nodes(job_.id).size()) return slots;
   return slots.error().with_context("", "; nodes of the previous release cannot restore its checkpoint");
@@ -101,7 +101,9 @@ Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& ste
   auto slots = find_slots(after(job_.record().plan, step));
   if (!slots) return slots;
   for (const auto& [slot, node] : step.places) {
-    if (slot < slots->size() && (*slots)[slot] != node) return Error{job_.node_named(node) + " has no free slot"};
+    if (slot >= slots->size() || (*slots)[slot] == node) continue;
+    const auto excluded = job_.environment.quarantine().exclusions(job_.id);
+    return Error{job_.node_named(node) + (!excluded.empty() && excluded.front().contains(node) ? " is quarantined" : " has no free slot")};
   }
   return slots;
 }

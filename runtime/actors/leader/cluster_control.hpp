@@ -16,6 +16,7 @@
 #include <weir/consensus/log_status.hpp>
 #include <weir/coordination/autoscaler.hpp>
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/coordination/finding.hpp>
 #include <weir/coordination/job_journal.hpp>
 #include <weir/coordination/key_balance.hpp>
 #include <weir/coordination/membership.hpp>
@@ -44,6 +45,7 @@ struct LiveJob {
   std::optional<wire::StoringFailed> refused_part = {};                 // the last one for which a node's disk was at fault
   std::optional<UploadStatus> upload = {};                              // absent unless checkpoints go to object storage
   SharedErrorDetails why_details = {};                                  // while it waits for slots
+  diagnosis::Findings faults = {};                                      // of nodes that affect the job, or did so a moment ago
 
   /// Adds rows to the taps that are open.
   void add_tapped(const std::vector<SeenRow>& rows);
@@ -99,6 +101,7 @@ inline Logged to_logged(const Result<Applied>& applied) {
 class AdminService;
 class ClusterBackup;
 class ClusterMonitor;
+class Quarantine;
 
 class ClusterControl {
  public:
@@ -122,6 +125,7 @@ class ClusterControl {
   virtual const ClusterMonitor* monitor() const { return nullptr; }
   /// Null unless this node leads a real cluster.
   virtual ClusterBackup* backup() { return nullptr; }
+  virtual const Quarantine* quarantine() const { return nullptr; }
   /// Has up to `rate` rows a second of an operator's stream come to the job's taps, for the next few seconds.
   virtual void tap(JobId job, const std::string& stream, double rate) = 0;
   /// The admin actor, which owns all changes of jobs.

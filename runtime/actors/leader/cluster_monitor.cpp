@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/coordination/cluster_view.hpp>
+#include <weir/coordination/fault_findings.hpp>
 #include <weir/wire/history_messages.hpp>
 #include <weir/wire/legacy_errors.hpp>
 #include <weir/wire/routes.hpp>
@@ -21,6 +22,10 @@ constexpr std::int64_t kSameLossMs = 30'000;  // two nodes notice the same loss 
 bool has_noted(const JobHistory& history, const api::EventInfo& loss) {
   const auto same = [&](const api::EventInfo& one) { return one.node == loss.node && std::abs(one.at_ms - loss.at_ms) < kSameLossMs; };
   return std::ranges::any_of(history.events(), same);
+}
+
+std::optional<NodeFault> quarantined_for(const ClusterControl& cluster, ClusterNodeId node) {
+  return cluster.quarantine() != nullptr ? cluster.quarantine()->fault_of(node) : std::nullopt;
 }
 
 bool may_lead(const NodeAnnouncement& node) { return node.node.role == ClusterNode::Role::Eligible; }
@@ -220,7 +225,18 @@ std::optional<api::MachineInfo> ClusterMonitor::machine(ClusterNodeId node) cons
 }
 
 std::optional<api::HealthInfo> ClusterMonitor::problem(ClusterNodeId node, std::int64_t now_ms) const {
-  return cluster_.has_left(node) ? std::nullopt : node_monitor_.problem(now_ms, name_of(node));
+  if (cluster_.has_left(node)) return std::nullopt;
+  std::optional<api::HealthInfo> measured = node_monitor_.problem(now_ms, name_of(node));
+  std::optional<NodeFault> fault = quarantined_for(cluster_, node);
+  const bool is_worse = measured && measured->level == word_of(diagnosis::Level::Stuck);
+  if (!fault || is_worse || fault->kind == NodeFault::Kind::Store) return measured;  // the node's monitor knows of failed stores
+  if (fault->job != 0) fault->error = {};                                            // only the job's owner may see it
+  return diagnosis::quarantine_finding(*fault, cluster_.state()).shown();
+}
+
+std::optional<std::string> ClusterMonitor::quarantine(ClusterNodeId node) const {
+  const std::optional<NodeFault> fault = quarantined_for(cluster_, node);
+  return fault && fault->job == 0 ? std::optional(std::string(diagnosis::quarantine_word(*fault))) : std::nullopt;
 }
 
 std::string ClusterMonitor::name_of(ClusterNodeId node) const {

@@ -46,6 +46,8 @@ class ClusterMonitor {
   /// Returns nothing while the node is unreachable.
   std::optional<api::MachineInfo> machine(ClusterNodeId node) const;
   std::optional<api::HealthInfo> problem(ClusterNodeId node, std::int64_t now_ms) const;
+  /// Returns the value of api::NodeInfo::quarantine.
+  std::optional<std::string> quarantine(ClusterNodeId node) const;
 
  private:
   struct Loss {

@@ -58,12 +58,12 @@ void CopyRepair::count() {
   stage_ = Stage::Counting;
   ++round_;
   census_ = {.manifest = job_.record().manifests.front(),
-             .staying = job_.staying(),
+             .staying = job_.environment.quarantine().responsive(job_.staying()),
              .usable = job_.usable(),
              .copies = job_.replication(),
              .zones = job_.environment.zones()};
   encoded_manifest_ = job_.newest_manifest();
-  for (const ClusterNodeId node : job_.environment.nodes_up()) ask(node);
+  for (const ClusterNodeId node : job_.environment.quarantine().responsive(job_.environment.nodes_up())) ask(node);
 }
 
 bool CopyRepair::take(ClusterNodeId from, const message::Packet& packet) {
@@ -105,7 +105,7 @@ void CopyRepair::on_copied(ClusterNodeId from, const wire::PartsCopied& copied, 
   std::ranges::move(lots_of(members), std::front_inserter(lots));  // depth first, so that few names are in memory
   if (!copied.error.empty()) {
     job_.environment.warn(job_.id, job_.node_named(from) + " cannot store checkpoint replicas: " + copied.error);
-    job_.failed_disks.failed(from, job_.now());
+    job_.environment.quarantine().add({NodeFault::Kind::Store, from, 0, job_.id, {copied.error}}, job_.now());
   } else if (!lots.empty()) {
     ask(from);
   }

@@ -6,6 +6,7 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/cluster_view.hpp>
+#include <weir/coordination/fault_findings.hpp>
 #include <weir/coordination/node_verdicts.hpp>
 
 namespace weir {
@@ -113,6 +114,7 @@ void JobLeader::on_end(const command::EndJob& end) {
 }
 
 void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
+  message::on<DiskReport>(packet, [&](const DiskReport& report) { quarantine_.on_report(from, report, now()); });
   const auto run = runs_.find(packet.job);
   const bool ends_export = exporting_.contains(packet.job) && packet.kind == name_of<wire::SavepointWritten>();
   if (run != runs_.end() && !ends_export) return run->second->on_packet(from, packet);
@@ -126,6 +128,8 @@ void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
 
 void JobLeader::on_members(const std::vector<MembershipEvent>& events) {
   for (const MembershipEvent& event : events) {
+    if (const auto* dead = std::get_if<membership::NodeDead>(&event)) quarantine_.forget(dead->id);
+    if (const auto* left = std::get_if<membership::NodeLeft>(&event)) quarantine_.forget(left->node.id);
     if (const auto* dead = std::get_if<membership::NodeDead>(&event)) each_run([&](JobRun& run) { run.on_node_gone(dead->id, dead->why); });
     if (const auto* left = std::get_if<membership::NodeLeft>(&event)) {
       each_run([&](JobRun& run) { run.on_node_gone(left->node.id, "its node left the cluster"); });
@@ -185,12 +189,30 @@ void JobLeader::settle() {
     const JobRecord* record = state().job(job);
     if (record != nullptr && !record->ended()) make_run(job).start();  // no worker is left to take over
   }
+  review_quarantine();
   while (std::exchange(slots_free_, false)) each_run([](JobRun& run) { run.on_slots_free(); });
   let_leave();
 }
 
+void JobLeader::review_quarantine() {
+  if (quarantine_.is_due(now())) {
+    std::map<ClusterNodeId, Quarantine::Nodes> unheard;
+    for (const ClusterMember& member : around_.members()) {
+      if (member.status == ClusterMember::Status::Up) unheard[member.node.node.id] = {member.unheard.begin(), member.unheard.end()};
+    }
+    quarantine_.review(unheard, now());
+  }
+  const std::vector<Quarantine::Change> changes = quarantine_.take_changes();
+  if (changes.empty()) return;
+  for (const auto& [fault, is_readmitted] : changes) {
+    if (is_readmitted) around_.log(NodeServices::Level::Info, diagnosis::readmission_finding(fault, state()).sentence);
+    else around_.log(NodeServices::Level::Warning, diagnosis::quarantine_finding(fault, state()).sentence);
+  }
+  each_run([&](JobRun& run) { run.on_quarantine(changes); });
+}
+
 std::optional<ProcessingTime> JobLeader::next_event() const {
-  std::optional<ProcessingTime> next = forget_at_;
+  std::optional<ProcessingTime> next = earliest({forget_at_, quarantine_.next_event()});
   for (const auto& [job, run] : runs_) next = earliest({next, run->next_event()});
   return next;
 }

@@ -76,6 +76,8 @@ class JobLeader final : private JobRunEnvironment {
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const;
   void tap(JobId job, const std::string& stream, double rate);
   Result<void> withdraw(JobId job);
+  const Quarantine& quarantine() const { return quarantine_; }
+  Quarantine& quarantine() override { return quarantine_; }
 
  private:
   /// The savepoint that is being made of an ended job's checkpoint, and who wait for it.
@@ -94,6 +96,7 @@ class JobLeader final : private JobRunEnvironment {
   void end_what_is_over(ClusterNodeId node);
   void tell_all_nodes(const message::Packet& packet);
   void let_leave();
+  void review_quarantine();
   void forget_outdated();
   void exported(JobId job, const Result<void>& written);
   template <class Act>
@@ -122,6 +125,7 @@ class JobLeader final : private JobRunEnvironment {
 
   LeaderSurroundings& around_;
   LeaderOptions options_;
+  Quarantine quarantine_{around_.self().node.id};
   std::map<JobId, std::unique_ptr<JobRun>> runs_;
   ZoneLabels zones_;
   std::vector<JobId> ended_;                         // runs to delete once they are not at work any more: their ends are logged

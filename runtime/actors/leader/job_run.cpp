@@ -40,6 +40,7 @@ void JobRun::advance() {
   if (take_over_) {
     if (!take_over_->decide()) return;
     take_over_.reset();
+    if (!job_.runs() && job_.environment.state().nodes().size() > 1) faults_.explain_restart(0, job_.live.why);
     if (!job_.runs()) return start();
     evacuation_.copies().doubt();
     evacuation_.pursue();
@@ -50,6 +51,7 @@ void JobRun::advance() {
   if (ending_) return;
   savepoints_.pursue();
   change_.pursue();
+  if (const auto blocked = faults_.pursue()) failed(FailedBy::Environment, *blocked);
   carry_out();
   if (outcome_) end(*outcome_);
 }
@@ -61,6 +63,7 @@ void JobRun::carry_out() {
       restore_.observe(one);
       savepoints_.observe(one);
       evacuation_.observe(one);
+      faults_.observe(one);
       std::visit([this](auto& what) { carry_out(what); }, one);
     }
   }
@@ -77,7 +80,8 @@ void JobRun::tick() {
 }
 
 std::optional<ProcessingTime> JobRun::next_event() const {
-  return earliest({job_.next_event(), slots_.next_event(), take_over_ ? take_over_->deadline() : change_.next_event()});
+  const auto faults = take_over_ || ending_ ? std::nullopt : faults_.next_event();
+  return earliest({job_.next_event(), slots_.next_event(), faults, take_over_ ? take_over_->deadline() : change_.next_event()});
 }
 
 void JobRun::on_wish(JobWish wish) {
@@ -156,13 +160,15 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerUp>(packet, [&](const wire::WorkerUp& m) { on_worker_up(from, m); });
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
+    if (!m.expected) faults_.on_worker_lost(from);
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
     failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, wire::received_failure(m));
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
+    if (m.peer) faults_.on_link_failed(from, *m.peer);
     failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment,
-           wire::received_failure(m));
+           wire::received_failure(m), from);
   });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
@@ -181,23 +187,23 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     supervisor.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now);
   });
   message::on<wire::StoringFailed>(packet, [&](const wire::StoringFailed& m) {
-    if (m.node != 0) job_.failed_disks.failed(m.node, now);
-    if (m.node != 0) job_.live.refused_part = m;
+    faults_.on_storing_failed(m);
     supervisor.store_failed(m.checkpoint, m.message, now, wire::received_error(m.message, m.details).details);
   });
-  message::on<wire::TaskFailed>(packet, [&](const wire::TaskFailed& m) { failed(FailedBy::Code, wire::received_failure(m)); });
+  message::on<wire::TaskFailed>(packet, [&](const wire::TaskFailed& m) { failed(FailedBy::Code, wire::received_failure(m), from); });
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
     for (const wire::TaskFigures& task : m.tasks) job_.live.note(known(task.task), task);
     if (m.process) job_.live.processes[from] = *m.process;
+    faults_.on_figures(from, m);
     on_metrics();
   });
   message::on<SeenRows>(packet, [&](const SeenRows& rows) { on_seen(rows); });
 }
 
-void JobRun::failed(FailedBy by, const TaskFailure& failure) {
+void JobRun::failed(FailedBy by, const TaskFailure& failure, ClusterNodeId node) {
   if (take_over_) return take_over_->give_up(describe(failure), failure.details);
   change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
-  if (change_.absorbs(by, failure)) return;
+  if (change_.absorbs(by, failure) || faults_.retries_elsewhere(node, failure)) return;
   switch (by) {
     case FailedBy::Crash:
     case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());
@@ -208,6 +214,7 @@ void JobRun::failed(FailedBy by, const TaskFailure& failure) {
 
 void JobRun::on_node_gone(ClusterNodeId node, const std::string& why) {
   change_.on_node_lost(node);
+  faults_.on_node_gone(node);
   if (AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
     worker->gone = true;
     failed(FailedBy::Environment, {"", "", why});
@@ -221,6 +228,7 @@ void JobRun::on_node_returned(ClusterNodeId node) {
   if (const AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
     const bool kill_was_sent = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
     if (kill_was_sent) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
+    faults_.explain_restart(node, "the connection to " + job_.node_named(node) + " broke");
     failed(FailedBy::Environment, {"", "", "the connection to its node broke"});
   }
   advance();
@@ -230,6 +238,12 @@ void JobRun::on_nodes_changed() {
   if (take_over_) return take_over_->ask();
   spread_bundle();
   evacuation_.copies().doubt();  // replicas may have been on a node that is gone
+  on_slots_free();
+}
+
+void JobRun::on_quarantine(const std::vector<Quarantine::Change>& changes) {
+  if (take_over_) return;
+  for (const Quarantine::Change& change : changes) faults_.on_quarantine(change);
   on_slots_free();
 }
 

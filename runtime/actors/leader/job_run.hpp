@@ -11,6 +11,7 @@
 #include <weir/actors/cluster_change.hpp>
 #include <weir/actors/cluster_savepoints.hpp>
 #include <weir/actors/evacuation.hpp>
+#include <weir/actors/fault_response.hpp>
 #include <weir/actors/job_autoscaling.hpp>
 #include <weir/actors/part_layout.hpp>
 #include <weir/actors/restore_gate.hpp>
@@ -40,6 +41,7 @@ class JobRun {
   void on_nodes_changed();
   /// Call it when another job has released its slots.
   void on_slots_free();
+  void on_quarantine(const std::vector<Quarantine::Change>& changes);
   void on_wish(JobWish wish);
   /// Call it when a savepoint of the running job is requested.
   void on_savepoint_wanted() { advance(); }
@@ -77,7 +79,8 @@ class JobRun {
   void carry_out(const effect::Ended& ended) { outcome_ = ended.outcome; }
 
   void take(ClusterNodeId from, const message::Packet& packet);
-  void failed(FailedBy by, const TaskFailure& failure);
+  /// `node` is that of the worker that has reported the failure, if any.
+  void failed(FailedBy by, const TaskFailure& failure, ClusterNodeId node = 0);
   void apply_wish(JobWish wish);
   bool owes() const;
   void place();
@@ -102,6 +105,7 @@ class JobRun {
   ClusterSavepoints savepoints_{job_};
   UploadGate uploads_{job_};
   Evacuation evacuation_{job_, change_};
+  FaultResponse faults_{job_, change_, layout_, evacuation_.copies()};
   std::optional<TakeOver> take_over_;
   std::uint64_t shaped_in_ = 0;       // the attempt that reported the job's shape
   std::uint64_t shaped_records_ = 0;  // the WorkerUp::records of that report

@@ -39,6 +39,28 @@ std::vector<PlacementNode> JobRunContext::restoring_nodes() const {
   return nodes;
 }
 
+/// An autoscaled job shrinks rather than use a node on which it cannot run.
+std::vector<PlacementNode> JobRunContext::workable(const JobPlan& plan, std::vector<PlacementNode> nodes) const {
+  if (plan.autoscale == 0) return nodes;
+  std::vector<PlacementNode> left = nodes;
+  for (const NodeFault& fault : environment.quarantine().faults(id)) {
+    if (fault.is_of_disk() || fault.kind == NodeFault::Kind::Store) continue;
+    std::erase_if(left, [&](const PlacementNode& node) { return node.id == fault.node; });
+  }
+  return std::ranges::any_of(left, [](const PlacementNode& node) { return node.taken < node.slots; }) ? left : nodes;
+}
+
+Result<std::vector<ClusterNodeId>> JobRunContext::place(const JobPlan& plan, const PlacementRequest& request,
+                                                        std::vector<PlacementNode> nodes) const {
+  nodes = workable(plan, std::move(nodes));
+  for (const Quarantine::Nodes& excluded : environment.quarantine().exclusions(id)) {
+    std::vector<PlacementNode> others = nodes;
+    std::erase_if(others, [&](const PlacementNode& node) { return excluded.contains(node.id); });
+    if (auto slots = releases.place(plan.bundle, request, others)) return slots;
+  }
+  return releases.place(plan.bundle, request, nodes);
+}
+
 bool JobRunContext::runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed) {
   const std::vector<PlacementNode> nodes = environment.placement_nodes(id);
   if (failed.series.empty() || std::ranges::find(nodes, failed.series, &PlacementNode::series) == nodes.end()) return false;

@@ -6,9 +6,9 @@
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/coordination/attempt_workers.hpp>
-#include <weir/coordination/failed_disks.hpp>
 #include <weir/coordination/job_supervisor.hpp>
 #include <weir/coordination/placement.hpp>
+#include <weir/coordination/quarantine.hpp>
 #include <weir/coordination/rate_shares.hpp>
 #include <weir/coordination/release_fit.hpp>
 #include <weir/coordination/slot_claims.hpp>
@@ -39,6 +39,7 @@ class JobRunEnvironment {
   virtual std::set<ClusterNodeId> nodes_draining() const = 0;
   /// The zones of all nodes that this leader has seen.
   virtual const ZoneLabels& zones() const = 0;
+  virtual Quarantine& quarantine() = 0;
   /// How long a worker may go on acting on the previous leader's orders.
   virtual Duration lease() const = 0;
   /// False if that node is known to run no workers.
@@ -74,7 +75,7 @@ class JobRunContext {
   /// Returns the nodes that are up and not draining, or all that are up if every node is draining.
   std::set<ClusterNodeId> staying() const;
   /// The staying nodes that may keep copies of the next checkpoint.
-  std::set<ClusterNodeId> usable() const { return failed_disks.usable(staying(), now()); }
+  std::set<ClusterNodeId> usable() const { return environment.quarantine().usable(id, staying()); }
   std::uint32_t replication() const { return replication_factor(record().spec, environment.state()); }
   /// Returns the nodes of `among` that keep what `node` stores for the job.
   std::vector<ClusterNodeId> keepers_of(ClusterNodeId node, const std::set<ClusterNodeId>& among) const {
@@ -84,7 +85,11 @@ class JobRunContext {
   /// The nodes that take tasks and can restore the newest checkpoint.
   std::vector<PlacementNode> restoring_nodes() const;
   /// The nodes that take tasks of this code.
-  std::vector<PlacementNode> nodes_for(const JobPlan& plan) const { return releases.fitting(plan.bundle, restoring_nodes()); }
+  std::vector<PlacementNode> nodes_for(const JobPlan& plan) const {
+    return releases.fitting(plan.bundle, workable(plan, restoring_nodes()));
+  }
+  /// Places the job, on quarantined nodes only if the others have too little room.
+  Result<std::vector<ClusterNodeId>> place(const JobPlan& plan, const PlacementRequest& request, std::vector<PlacementNode> nodes) const;
   SlotClaims slot_claims(const JobPlan& plan) const { return environment.slot_claims(id, nodes_for(plan)); }
   /// True if the failure only means that the code needs nodes of another release, and such nodes exist. Later placements use them.
   bool runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed);
@@ -135,11 +140,12 @@ class JobRunContext {
   AttemptWorkers workers;
   bool waits_for_slots = false;
   CheckpointId frozen_until = 0;  // see freeze_parts()
-  FailedDisks failed_disks;
   RateShares rate_shares;
   ReleaseFit releases;
 
  private:
+  std::vector<PlacementNode> workable(const JobPlan& plan, std::vector<PlacementNode> nodes) const;
+
   std::shared_ptr<std::function<void()>> answered_;  // the only owner; log callbacks hold a weak_ptr to it
   std::vector<std::function<void()>> retries_;
   std::optional<ProcessingTime> retry_at_;

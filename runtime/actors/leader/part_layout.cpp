@@ -36,7 +36,7 @@ void PartLayout::trigger(const effect::Trigger& wanted) {
   checkpoint_ = barrier.checkpoint;
   keepers_.clear();
   workers_.clear();
-  const std::set<ClusterNodeId> usable = job_.usable();
+  const std::set<ClusterNodeId> staying = job_.staying();
   const auto mode = static_cast<std::uint8_t>(barrier.mode);
   const CheckpointId complete = std::max(barrier.parent, barrier.base);
   wire::TriggerWithLists told{{barrier.checkpoint, barrier.parent, mode, static_cast<std::uint8_t>(barrier.afterwards), {}, barrier.base},
@@ -46,6 +46,7 @@ void PartLayout::trigger(const effect::Trigger& wanted) {
   const bool allows_lists = job_.environment.all_speak(kProtocolOfPartLists);
   for (const AttemptWorker& worker : job_.workers) {
     if (worker.gone) continue;
+    const std::set<ClusterNodeId> usable = job_.environment.quarantine().usable(job_.id, staying, worker.node);
     told.trigger.keepers = keepers_[worker.node] = job_.keepers_of(worker.node, usable);
     if (allows_lists) job_.send(worker.node, job_.attempt, told);
     else job_.send(worker.node, job_.attempt, told.trigger);
@@ -55,6 +56,14 @@ void PartLayout::trigger(const effect::Trigger& wanted) {
 void PartLayout::on_stored(ClusterNodeId worker, const wire::TaskStored& stored) {
   if (stored.checkpoint != checkpoint_) return;
   for (const wire::StoredPart& part : stored.parts) workers_[{part.node, part.index}] = worker;
+}
+
+bool PartLayout::stores_through(const NodeFault& fault) const {
+  return std::ranges::any_of(keepers_, [&](const auto& worker) {
+    const auto keeps = [&](ClusterNodeId node) { return std::ranges::count(worker.second, node) > 0; };
+    if (fault.peer == 0) return keeps(fault.node);
+    return (worker.first == fault.peer && keeps(fault.node)) || (worker.first == fault.node && keeps(fault.peer));
+  });
 }
 
 Result<void> PartLayout::check(const Manifest& manifest) const {

@@ -13,6 +13,8 @@ class PartLayout {
   /// Sends the trigger to all workers.
   void trigger(const effect::Trigger& wanted);
   void on_stored(ClusterNodeId worker, const wire::TaskStored& stored);
+  /// True if the parts of the last triggered checkpoint go to this disk or over this link.
+  bool stores_through(const NodeFault& fault) const;
   /// Fails if a node that cannot read the manifest has joined since the trigger.
   Result<void> check(const Manifest& manifest) const;
   /// Sends the newest complete checkpoint to all stores.

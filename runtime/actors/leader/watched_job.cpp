@@ -69,6 +69,7 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
   if (live != nullptr) {
     seen.message = live->why;
     seen.details = live->why_details;
+    seen.faults = live->faults;
     seen.shape = live->shape ? &*live->shape : nullptr;
     seen.figures = &live->figures;
     for (const ClusterNodeId node : live->node_of_task) seen.node_of_task.push_back(where.name_of(node));

@@ -130,7 +130,7 @@ class Worker {
 
   void on_connected(const message::Connected& connected) {
     const auto peer = static_cast<std::uint32_t>(connected.tag);
-    if (!connected.peer) return fail("worker " + std::to_string(peer + 1) + " cannot be reached: " + connected.error);
+    if (!connected.peer) return fail_link(peer, "worker " + std::to_string(peer + 1) + " cannot be reached: " + connected.error);
     links_.on_connected(peer, connected.peer);
   }
 
@@ -190,7 +190,9 @@ class Worker {
   }
   /// When the other worker died, its own node says so, and better; this is for when nobody does.
   void on_link_lost(const message::LinkLost& lost) { self_->delayed_send(self_, kLinkGrace, ReportLink{lost.peer, lost.why}); }
-  void on_report_link(const ReportLink& lost) { fail("the link to worker " + std::to_string(lost.peer + 1) + " failed: " + lost.why); }
+  void on_report_link(const ReportLink& lost) {
+    fail_link(lost.peer, "the link to worker " + std::to_string(lost.peer + 1) + " failed: " + lost.why);
+  }
 
   void on_figures() {
     if (!board_ || retiring_) return;
@@ -237,6 +239,7 @@ class Worker {
   void fail(const std::string& message, const SharedErrorDetails& details = {}) {
     tell_failure(wire::WorkerFailed{message, false, "", *details});
   }
+  void fail_link(std::uint32_t peer, const std::string& why) { tell_failure(wire::WorkerFailed{why, false, "", ErrorDetails(), peer}); }
 
   void on_assign(const wire::Assign& assign) {
     auto plan = [&] {

@@ -20,6 +20,7 @@ enum class Level : std::uint8_t { Failed, Stuck, Slow, Warning };
 enum class Cause : std::uint8_t {
   FullDisk,
   LostNode,
+  Quarantine,
   MemoryLimit,
   Failed,
   NoSlots,

@@ -194,6 +194,21 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
   }
 }
 
+/// A fault that the leader has located explains the job's restarts and failing checkpoints, so it takes their level and precedes them.
+void add_node_faults(const JobObservation& job, Findings& findings) {
+  Findings added;
+  for (Finding fault : job.faults) {
+    const auto is_same = [&](const Finding& other) { return other.cause == fault.cause && other.place.node == fault.place.node; };
+    if (std::ranges::any_of(findings, is_same)) continue;
+    for (const Finding& other : findings) {
+      if (other.cause != Cause::Restarts && other.cause != Cause::FailingCheckpoints && other.cause != Cause::SlowCheckpoint) continue;
+      if (!fault.of_node) fault.level = std::min(fault.level, other.level);
+    }
+    added.push_back(std::move(fault));
+  }
+  findings.insert(findings.begin(), added.begin(), added.end());
+}
+
 }  // namespace
 
 Finding failure_of(const JobObservation& job, const Error& why) {
@@ -210,6 +225,7 @@ void find_outages(const JobObservation& job, const JobPast& past, Findings& find
   if (job.status == "waiting" && job.details.is(error_codes::kPartsUnavailable)) return findings.push_back(unavailable_state(job));
   if (std::optional<Finding> lost = lost_node_of(job, past)) findings.push_back(std::move(*lost));
   if (std::optional<Finding> restarts = restarts_of(job, past)) findings.push_back(std::move(*restarts));
+  add_node_faults(job, findings);
   if (job.status != "waiting" || job.message.empty()) return;
   const bool has_summary = job.details.is(error_codes::kNoSlots);
   findings.push_back({.cause = Cause::NoSlots,

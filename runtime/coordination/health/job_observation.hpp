@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/coordination/finding.hpp>
 #include <weir/coordination/node_monitor.hpp>
 #include <weir/coordination/upload_status.hpp>
 #include <weir/dataflow/task_figures.hpp>
@@ -52,6 +53,7 @@ struct JobObservation {
   const NodeMonitor* nodes = nullptr;
   StateBackend state = {};
   SharedErrorDetails details = {};  // of the message
+  diagnosis::Findings faults = {};  // as LiveJob has them
 };
 
 }  // namespace weir

@@ -397,6 +397,7 @@ api::NodeList LeaderJobs::nodes() const {
     node.problem = monitor->problem(id, now_.ms);
     const bool is_minor = !node.problem || node.problem->cause == "no_free_cores";
     if (is_minor && of_voters[id]) node.problem = of_voters[id];
+    node.quarantine = monitor->quarantine(id);
   }
   return list;
 }

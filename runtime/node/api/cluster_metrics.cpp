@@ -28,6 +28,8 @@ void write_nodes(MetricsText& text, const std::vector<api::NodeInfo>& nodes) {
   };
   each("weir_node_up", "Whether the node is a reachable member of the cluster.",
        [](const api::NodeInfo& node) { return node.status == "up" || node.status == "draining"; });
+  each("weir_node_quarantined", "Whether all jobs avoid the node because its disk or a link has failed.",
+       [](const api::NodeInfo& node) { return node.quarantine.has_value(); });
   each("weir_node_leader", "Whether the node is the leader of the cluster.", [](const api::NodeInfo& node) { return node.leader; });
   each("weir_node_slots", "Slots that the node offers; 0 while it is unreachable.", [](const api::NodeInfo& node) { return node.slots; });
   each("weir_node_slots_used", "Slots of the node that jobs use.", [](const api::NodeInfo& node) { return node.slots_used; });

@@ -33,6 +33,8 @@ constexpr ApiNote kApiNotes[] = {
     {"NodeInfo.eligible", "whether the node can become the leader"},
     {"NodeInfo.votes", "whether the node is a voter; the cluster needs a majority of its voters"},
     {"NodeInfo.zone", "the node's failure domain; absent if it has no label, and while it is away"},
+    {"NodeInfo.quarantine", "the fault for which all jobs avoid the node; absent if there is none",
+     R"({"enum": ["hung_disk", "slow_disk", "full_disk", "failing_disk", "link"]})"},
     {"NodeInfo.slots", "the slots that the node offers; 0 while it is away"},
     {"NodeInfo.slots_used", "the slots that active jobs use"},
     {"NodeInfo.version", "the node's version of Weir; empty while it is away"},

@@ -52,8 +52,10 @@ struct NodeInfo {
   std::optional<HealthInfo> problem = {};   // absent: it has none
   std::optional<bool> votes = {};           // absent: the leader is of an earlier release
   std::optional<std::string> zone = {};     // absent without a label, and while it is away
+  std::optional<std::string> quarantine = {};  // why all jobs avoid it; absent: they do not
 };
-WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem, votes, zone);
+WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem, votes, zone,
+                 quarantine);
 
 struct NodeList {
   std::vector<NodeInfo> nodes;

@@ -1,5 +1,6 @@
 #include <weir/wire/routes.hpp>
 
+#include <weir/coordination/disk_watch.hpp>
 #include <weir/wire/backup_messages.hpp>
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
@@ -30,7 +31,7 @@ bool is_for_worker(std::string_view kind) {
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ListsCopied, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished,
                    WorkerFailed, WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported,
-                   PartsCounted, PartsCopied, StorageDeclared, UploadReply>(kind);
+                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport>(kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }

@@ -1,0 +1,199 @@
+#include <weir/actors/fault_response.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/coordination/fault_findings.hpp>
+#include <weir/coordination/phrases.hpp>
+#include <weir/wire/legacy_errors.hpp>
+
+namespace weir {
+namespace {
+
+constexpr Duration kFaultCheckInterval{1000};
+constexpr Duration kWaitForHungNode{6000};  // in addition to the time that the disk's probe has waited
+constexpr Duration kFaultShownFor{20'000};  // after it is over
+
+}  // namespace
+
+void FaultResponse::on_quarantine(const Quarantine::Change& change) {
+  const NodeFault& fault = change.fault;
+  if (fault.job != 0 && fault.job != job_.id) return;
+  due_ = job_.now();
+  const bool moves_replicas = fault.job == 0 || fault.kind == NodeFault::Kind::Store;
+  if (change.is_readmitted) {
+    if (moves_replicas) copies_.doubt();  // there may have been too few nodes for all replicas
+    return;
+  }
+  const bool is_stalled = fault.kind == NodeFault::Kind::HungDisk || fault.kind == NodeFault::Kind::SlowDisk;
+  if (is_stalled) copies_.doubt();
+  if (fault.kind == NodeFault::Kind::HungDisk) change_.on_node_lost(fault.node);
+  if (!is_affected_by(fault)) return;
+  shown_[fault.key()] = {fault, job_.now() + kFaultShownFor};
+  wants_checkpoint_ = true;
+  const auto pending = job_.supervisor.checkpoints().under_way();
+  if (!pending || fault.job != 0 || fault.kind == NodeFault::Kind::FailingDisk || !layout_.stores_through(fault)) return;
+  job_.supervisor.store_failed(*pending, diagnosis::quarantine_finding(fault, job_.environment.state()).sentence, job_.now());
+}
+
+bool FaultResponse::is_affected_by(const NodeFault& fault) const {
+  const auto runs_on = [&](ClusterNodeId node) { return std::ranges::count(job_.record().slots, node) > 0; };
+  return fault.job != 0 || layout_.stores_through(fault) || (runs_on(fault.node) && (fault.peer == 0 || runs_on(fault.peer)));
+}
+
+void FaultResponse::observe(const JobEffect& effect) {
+  if (std::holds_alternative<effect::Begin>(effect)) {
+    for (const auto& [one, other] : links_.conclude(job_.now())) quarantine().add({NodeFault::Kind::Link, one, other, job_.id}, job_.now());
+    blocked_.restart();
+    heard_.clear();
+    waited_.clear();
+  } else if (std::holds_alternative<effect::Kill>(effect)) {
+    find_silent_worker();
+  } else if (std::holds_alternative<effect::Trigger>(effect)) {
+    wants_checkpoint_ = false;
+  } else if (std::holds_alternative<effect::Go>(effect)) {
+    wants_checkpoint_ = !shown_.empty();  // the sinks have waited long enough
+  } else if (std::holds_alternative<effect::Complete>(effect)) {
+    file_errors_.on_checkpoint(job_.now());
+    blocked_.on_checkpoint();
+    waited_.clear();
+  }
+  if (!due_ && !quarantine().empty()) due_ = job_.now();
+}
+
+void FaultResponse::on_figures(ClusterNodeId from, const wire::Figures& figures) {
+  heard_[from] = job_.now();
+  for (const wire::TaskFigures& task : figures.tasks) blocked_.observe(from, task);
+}
+
+void FaultResponse::on_storing_failed(const wire::StoringFailed& failed) {
+  if (failed.node == 0) return;
+  job_.live.refused_part = failed;
+  if (job_.environment.nodes_up().size() == 1) return;
+  quarantine().add({NodeFault::Kind::Store, failed.node, 0, job_.id, wire::received_error(failed.message, failed.details)}, job_.now());
+}
+
+/// Links also break when the leader stops the workers, so only the failure that ends an attempt counts.
+void FaultResponse::on_link_failed(ClusterNodeId from, std::uint32_t peer) {
+  if (has_attempt() && peer < job_.workers.size()) links_.broke({from, (job_.workers.begin() + peer)->node});
+}
+
+void FaultResponse::on_node_gone(ClusterNodeId node) {
+  links_.excuse(node);
+  heard_.erase(node);
+  std::erase_if(shown_, [&](const auto& entry) { return entry.second.fault.node == node || entry.second.fault.peer == node; });
+  if (restart_ && restart_->node == node) restart_.reset();  // the diagnosis reports lost nodes anyway
+}
+
+/// A frozen worker is killed by its node, but the first sign of it may be a failed link of another worker.
+void FaultResponse::find_silent_worker() {
+  constexpr Duration kSilence{3000};  // six reports
+  const auto oldest = std::ranges::min_element(heard_, {}, [](const auto& worker) { return worker.second; });
+  if (oldest == heard_.end() || job_.now() - oldest->second < kSilence || change_.switches() || job_.supervisor.ending()) return;
+  links_.excuse(oldest->first);
+  explain_restart(oldest->first, "the worker on " + job_.node_named(oldest->first) + " stopped responding");
+}
+
+void FaultResponse::explain_restart(ClusterNodeId node, const std::string& why) {
+  restart_ = Restart{node, why, job_.now() + kFaultShownFor};
+  due_ = job_.now();
+}
+
+bool FaultResponse::has_room_without(std::set<ClusterNodeId> nodes) const {
+  for (const NodeFault& fault : quarantine().faults(job_.id)) {
+    if (fault.kind == NodeFault::Kind::Mount || fault.kind == NodeFault::Kind::Stall) nodes.insert(fault.node);
+  }
+  const JobPlan plan = change_.plan();
+  std::uint64_t room = 0;
+  for (const PlacementNode& node : job_.nodes_for(plan)) {
+    if (!nodes.contains(node.id)) room += node.slots - std::min(node.slots, node.taken);
+  }
+  const bool can_shrink = plan.autoscale != 0 && job_.record().newest_checkpoint() != 0;
+  return room >= (can_shrink ? 1 : plan.slots());
+}
+
+bool FaultResponse::retries_elsewhere(ClusterNodeId node, const TaskFailure& failure) {
+  if (node == 0 || !has_attempt() || !failure.details->error_number || failure.details->path.empty()) return false;
+  const bool recurs = file_errors_.add(node, job_.now());
+  if (!recurs && failure.remedy == TaskFailure::Remedy::Restart && job_.runs()) return false;  // an ordinary restart may suffice
+  if (!has_room_without(file_errors_.nodes()) || !file_errors_.spend_retry()) {
+    quarantine().acquit(job_.id, NodeFault::Kind::Mount, job_.now());
+    std::erase_if(shown_, [](const auto& entry) { return entry.second.fault.kind == NodeFault::Kind::Mount; });
+    if (job_.environment.nodes_up().size() > 1) job_.environment.inform(job_.id, "a file error occurred on " + job_.node_named(node));
+    return false;
+  }
+  for (const ClusterNodeId failed : file_errors_.nodes())
+    quarantine().add({NodeFault::Kind::Mount, failed, 0, job_.id, {failure.message, failure.details}}, job_.now());
+  job_.supervisor.lost({"", "", "on " + job_.node_named(node) + ", " + describe(failure), TaskFailure::Remedy::Restart, failure.details},
+                       job_.now());
+  return true;
+}
+
+std::optional<TaskFailure> FaultResponse::pursue() {
+  if (wants_checkpoint_ && job_.supervisor.checkpoints().interval() && change_.allows_checkpoints()) job_.supervisor.checkpoint(job_.now());
+  std::optional<ClusterNodeId> blocked = blocked_.take_verdict();
+  if (due_ && *due_ <= job_.now()) {
+    if (!blocked) blocked = blocked_node();
+    show_findings();
+    const bool is_idle = quarantine().empty() && shown_.empty() && !restart_;
+    due_ = is_idle ? std::nullopt : std::optional(job_.now() + kFaultCheckInterval);
+  }
+  if (!blocked || !has_attempt() || !has_room_without({*blocked})) return std::nullopt;
+  quarantine().add({NodeFault::Kind::Stall, *blocked, 0, job_.id}, job_.now());
+  return TaskFailure{"", "", "the worker on " + job_.node_named(*blocked) + " is blocked by a disk that does not respond"};
+}
+
+/// True if the start of the attempt, the pending checkpoint or the sinks' last commit may depend on the node's worker.
+bool FaultResponse::waits_for(ClusterNodeId node) const {
+  if (!has_attempt() || job_.workers.on(node) == nullptr) return false;
+  if (!job_.runs() || job_.record().ending != 0) return true;
+  const auto is_there = [&](std::uint32_t task) { return job_.live.node_of_task.at(task) == node; };
+  return job_.supervisor.checkpoints().under_way() && std::ranges::any_of(job_.supervisor.journal()->awaited(), is_there);
+}
+
+/// Counts checks instead of reading the clock, so that a pause of the leader restarts nothing.
+std::optional<ClusterNodeId> FaultResponse::blocked_node() {
+  auto before = std::exchange(waited_, {});
+  for (const NodeFault& fault : quarantine().faults(0)) {
+    if (fault.kind != NodeFault::Kind::HungDisk || !fault.is_present || !waits_for(fault.node)) continue;
+    waited_[fault.node] = before[fault.node] + kFaultCheckInterval;
+    if (waited_[fault.node] > kWaitForHungNode) return fault.node;
+  }
+  return std::nullopt;
+}
+
+void FaultResponse::show_findings() {
+  const ClusterState& state = job_.environment.state();
+  const ProcessingTime now = job_.now();
+  diagnosis::Findings findings;
+  std::set<NodeFault::Key> current;
+  for (const NodeFault& fault : quarantine().faults(job_.id)) {
+    if (!shown_.contains(fault.key()) && !is_affected_by(fault)) continue;
+    shown_[fault.key()] = {fault, now + kFaultShownFor};
+    current.insert(fault.key());
+    // The node's metrics tell sooner than the quarantine that space was freed.
+    const bool may_be_freed = diagnosis::is_full_disk(fault.error.details) && (fault.kind == NodeFault::Kind::Store || !fault.is_present);
+    if (!may_be_freed) findings.push_back(diagnosis::quarantine_finding(fault, state));
+  }
+  std::erase_if(shown_, [&](const auto& entry) { return entry.second.until <= now; });
+  for (const auto& [key, shown] : shown_) {
+    if (current.contains(key) || shown.fault.job != 0 || diagnosis::is_full_disk(shown.fault.error.details)) continue;
+    findings.push_back(diagnosis::readmission_finding(shown.fault, state));
+  }
+  if (restart_ && !job_.runs()) restart_->until = now + kFaultShownFor;
+  if (restart_ && restart_->until <= now) restart_.reset();
+  if (restart_) {
+    const auto node = state.nodes().find(restart_->node);
+    findings.push_back({.cause = diagnosis::Cause::Restarts,
+                        .level = diagnosis::Level::Warning,
+                        .sentence = "restarted: " + phrase::line(restart_->why),
+                        .advice = "Check that node's machine, its network and its log.",
+                        .place = {.node = node == state.nodes().end() ? "" : node->second.name},
+                        .hold = 0s,
+                        .linger = 0s,
+                        .of_node = true});
+  }
+  job_.live.faults = std::move(findings);
+}
+
+}  // namespace weir

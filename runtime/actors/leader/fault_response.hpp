@@ -1,0 +1,71 @@
+// Connects a job to the cluster's quarantine (coordination/quarantine.hpp). It reports the faults that the job reveals, replaces a checkpoint
+// that waits for a quarantined node, moves the job if a node blocks it, and tells the diagnosis. A job that still makes progress on a
+// quarantined node stays there. Part of a JobRun.
+#pragma once
+
+#include <weir/actors/cluster_change.hpp>
+#include <weir/actors/copy_repair.hpp>
+#include <weir/actors/part_layout.hpp>
+#include <weir/coordination/job_evidence.hpp>
+
+namespace weir {
+
+class FaultResponse {
+ public:
+  FaultResponse(JobRunContext& job, ClusterChange& change, const PartLayout& layout, CopyRepair& copies)
+      : job_(job), change_(change), layout_(layout), copies_(copies) {}
+
+  void on_quarantine(const Quarantine::Change& change);
+  void observe(const JobEffect& effect);
+  void on_figures(ClusterNodeId from, const wire::Figures& figures);
+  void on_storing_failed(const wire::StoringFailed& failed);
+  /// `peer` is the number of the worker at the other end.
+  void on_link_failed(ClusterNodeId from, std::uint32_t peer);
+  /// Call it when a worker has ended although the leader did not stop it.
+  void on_worker_lost(ClusterNodeId node) { links_.excuse(node); }
+  void on_node_gone(ClusterNodeId node);
+  /// Shows the reason for a restart in the diagnosis, until shortly after the job runs again.
+  void explain_restart(ClusterNodeId node, const std::string& why);
+  /// Returns true if the failure is blamed on the node, and the job restarts on other nodes.
+  bool retries_elsewhere(ClusterNodeId node, const TaskFailure& failure);
+
+  /// Returns the reason if the attempt must end, because a disk blocks one of its workers. Call it after each event.
+  std::optional<TaskFailure> pursue();
+  std::optional<ProcessingTime> next_event() const { return due_; }
+
+ private:
+  struct Shown {
+    NodeFault fault;
+    ProcessingTime until;
+  };
+  struct Restart {
+    ClusterNodeId node = 0;
+    std::string why;
+    ProcessingTime until;
+  };
+
+  Quarantine& quarantine() const { return job_.environment.quarantine(); }
+  bool has_attempt() const { return job_.supervisor.phase() <= JobSupervisor::Phase::Running; }
+  bool is_affected_by(const NodeFault& fault) const;
+  bool has_room_without(std::set<ClusterNodeId> nodes) const;
+  bool waits_for(ClusterNodeId node) const;
+  std::optional<ClusterNodeId> blocked_node();
+  void find_silent_worker();
+  void show_findings();
+
+  JobRunContext& job_;
+  ClusterChange& change_;
+  const PartLayout& layout_;
+  CopyRepair& copies_;
+  BrokenLinks links_;
+  FileErrors file_errors_;
+  BlockedTasks blocked_;
+  std::map<ClusterNodeId, ProcessingTime> heard_;  // the last metrics of each worker
+  std::map<ClusterNodeId, Duration> waited_;       // for workers on hung disks, since the job's last progress
+  std::map<NodeFault::Key, Shown> shown_;          // the faults that have affected this job
+  std::optional<Restart> restart_;
+  bool wants_checkpoint_ = false;
+  std::optional<ProcessingTime> due_;
+};
+
+}  // namespace weir

@@ -1,0 +1,145 @@
+#!/usr/bin/env python3
+"""Jobs continue around a failed disk, link, mount or worker, and the diagnosis names it."""
+
+import signal
+import subprocess
+
+import hosts
+
+
+class QuarantineTest(hosts.HostsTest):
+    def await_diagnosis(self, job, *words):
+        def has_words():
+            health = self.job(job)["health"]
+            return any(all(word in text for word in words) for text in [health["sentence"], *health["facts"]])
+
+        self.wait_until(has_words, f"a diagnosis with {words}")
+
+    def await_quarantine(self, *reasons):
+        def current():
+            return tuple(node["quarantine"] for node in self.answer("nodes")["nodes"] if "quarantine" in node)
+
+        self.wait_until(lambda: current() == reasons, f"the quarantine {reasons}")
+
+    def start_on_three_nodes(self, *options, slots=4):
+        self.start_nodes(3, *options, slots=slots)
+        job = self.submit_counter()
+        self.await_progress(job)
+        return job
+
+    def test_the_disk_of_a_node_without_tasks_restarts_nothing(self):
+        self.start_nodes(2)
+        job = self.submit_counter(parallelism=2)
+        self.await_progress(job)
+        (idle,) = self.start_nodes(1)
+        faults = {"hung_disk": idle.disk.hang, "slow_disk": lambda: idle.disk.slow_down(1500), "full_disk": idle.disk.fill}
+        for reason, inject in faults.items():
+            self.await_progress(job)
+            inject()
+            self.await_quarantine(reason)
+            self.await_progress(job)
+            self.await_diagnosis(job, "'n3'", "disk")
+            self.assertRegex(self.weir("nodes"), "n3 +quarantined")
+            self.assertRegex(self.hosts[1].get("/metrics")[1], r'weir_node_quarantined\{.*"n3"\} 1')
+            idle.disk.repair()
+            self.await_quarantine()
+        self.assertEqual(self.job(job)["restarts"], 0)
+        self.assert_counted(job)
+
+    def test_a_restore_does_not_wait_for_a_hung_disk_even_if_the_job_needs_its_node(self):
+        job = self.start_on_three_nodes(slots=1)
+        self.hosts[3].disk.hang()
+        self.await_quarantine("hung_disk")
+        self.hosts[2].signal(signal.SIGKILL, self.hosts[2].workers())
+        self.wait_until(lambda: self.job(job)["restarts"], "a restart")
+        self.assert_counted(job)
+
+    def test_the_leaders_disk_hangs(self):
+        job = self.start_on_three_nodes()
+        leader = self.leader()
+        leader.disk.hang()
+        self.await_progress(job)
+        self.await_diagnosis(job, f"'{leader.name}' is quarantined")
+        self.weir("savepoint", str(job), str(self.folder / "saved"), "--wait")
+        self.assertTrue((self.folder / "saved/data.mdb").exists())
+
+    def check_blocked_sink(self, share_data_disk):
+        """The sink's directory is on a file system that hangs only for the third node."""
+        self.start_nodes(2)
+        third = self.add_host("--slots", "4")
+        if not share_data_disk:
+            third.data = self.hosts[1].disk.path / "third"
+        (third.disk.path / "out").mkdir()
+        (self.folder / "out").symlink_to(third.disk.path / "out")
+        third.start()
+        self.await_all_nodes()
+        job = self.submit_counter()
+        self.await_progress(job)
+        third.disk.hang()
+        self.await_progress(job)
+        self.await_diagnosis(job, "'n3' is quarantined")
+        self.assertNotIn(third, self.hosts_of(job))
+        self.assertEqual(self.job(job)["restarts"], 1)
+        self.assert_counted(job)
+
+    def test_a_worker_that_is_blocked_by_the_data_disk_is_replaced(self):
+        self.check_blocked_sink(share_data_disk=True)
+
+    def test_a_worker_that_is_blocked_by_another_mount_is_replaced(self):
+        self.check_blocked_sink(share_data_disk=False)
+
+    def test_a_one_way_cut_restarts_only_the_job_that_spans_it(self):
+        job = self.start_on_three_nodes("--replication", "3")
+        small = [self.submit_counter(f"small{number}", 1) for number in range(2)]
+        self.await_progress(*small)
+        self.network.drop(2, 3)
+        self.await_quarantine("link")
+        self.await_progress(job, *small)
+        self.await_diagnosis(job, "link", "'n2'", "'n3'")
+        restarts = self.job(job)["restarts"]
+        self.network.heal()
+        self.await_quarantine()
+        self.await_diagnosis(job, "readmitted", "'n2'", "'n3'")
+        self.assertEqual([self.job(one)["restarts"] for one in (job, *small)], [restarts, 0, 0])
+        self.assert_counted(job)
+
+    def test_only_the_workers_ports_are_cut(self):
+        job = self.start_on_three_nodes()
+        self.network.cut(2, 3, hosts.WORKER_PORTS)
+        self.await_diagnosis(job, "link", "'n2'", "'n3'")
+        self.assert_counted(job)
+
+    def test_a_frozen_worker_is_named(self):
+        job = self.start_on_three_nodes()
+        self.hosts[2].pause(self.hosts[2].workers())
+        self.await_diagnosis(job, "'n2' stopped responding")
+        self.assert_counted(job)
+
+    def test_a_read_only_mount_excludes_its_node_from_one_job(self):
+        self.start_nodes(2)
+        (self.folder / "out/counter").mkdir(parents=True)
+        third = self.add_host("--slots", "4")
+        third.launcher += ["unshare", "--mount", "sh", "-c", 'mount -o bind,ro out/counter out/counter && exec "$@"', "sh"]
+        third.start()
+        self.await_all_nodes()
+        job = self.submit_counter()
+        self.await_diagnosis(job, f"'n3' is quarantined for job {job}")
+        other = self.submit_counter("other")
+        self.await_progress(job, other)
+        self.assertIn(third, self.hosts_of(other))
+        self.assert_counted(job)
+
+    def test_an_error_on_all_nodes_fails_the_job_and_quarantines_none(self):
+        self.start_nodes(3)
+        out = self.folder / "out"
+        out.mkdir()
+        subprocess.run(["mount", "-o", "bind,ro", out, out], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", out], check=True)
+        job = self.submit_counter(parallelism=1)
+        self.wait_until(lambda: self.job(job)["status"] == "failed", "the job's failure")
+        self.assertRegex(self.job(job)["message"], "^operator .* Read-only file system$")
+        self.assertNotIn("quarantined", self.weir("nodes"))
+
+
+if __name__ == "__main__":
+    hosts.main()
