@@ -29,7 +29,7 @@ void FaultResponse::on_quarantine(const Quarantine::Change& change) {
   if (is_stalled) copies_.doubt();
   if (fault.kind == NodeFault::Kind::HungDisk) change_.on_node_lost(fault.node);
   if (!is_affected_by(fault)) return;
-  shown_[fault.key()] = {fault, job_.now() + kFaultShownFor};
+  shown_[fault.key()] = {fault, job_.environment.wall_clock_ms(), job_.now() + kFaultShownFor};
   wants_checkpoint_ = true;
   const auto pending = job_.supervisor.checkpoints().under_way();
   if (!pending || fault.job != 0 || fault.kind == NodeFault::Kind::FailingDisk || !layout_.stores_through(fault)) return;
@@ -75,7 +75,11 @@ void FaultResponse::on_storing_failed(const wire::StoringFailed& failed) {
 
 /// Links also break when the leader stops the workers, so only the failure that ends an attempt counts.
 void FaultResponse::on_link_failed(ClusterNodeId from, std::uint32_t peer) {
-  if (has_attempt() && peer < job_.workers.size()) links_.broke({from, (job_.workers.begin() + peer)->node});
+  if (!has_attempt() || peer >= job_.workers.size()) return;
+  const ClusterNodeId other = (job_.workers.begin() + peer)->node;
+  links_.broke({from, other});
+  if (shown_.contains(NodeFault{NodeFault::Kind::Link, from, other}.key())) return;
+  explain_restart(other, "the link between the workers on " + job_.node_named(from) + " and " + job_.node_named(other) + " failed");
 }
 
 void FaultResponse::on_node_gone(ClusterNodeId node) {
@@ -95,7 +99,7 @@ void FaultResponse::find_silent_worker() {
 }
 
 void FaultResponse::explain_restart(ClusterNodeId node, const std::string& why) {
-  restart_ = Restart{node, why, job_.now() + kFaultShownFor};
+  restart_ = Restart{node, why, job_.environment.wall_clock_ms(), job_.now() + kFaultShownFor};
   due_ = job_.now();
 }
 
@@ -169,16 +173,17 @@ void FaultResponse::show_findings() {
   std::set<NodeFault::Key> current;
   for (const NodeFault& fault : quarantine().faults(job_.id)) {
     if (!shown_.contains(fault.key()) && !is_affected_by(fault)) continue;
-    shown_[fault.key()] = {fault, now + kFaultShownFor};
+    const std::int64_t began_ms = shown_.contains(fault.key()) ? shown_[fault.key()].began_ms : job_.environment.wall_clock_ms();
+    shown_[fault.key()] = {fault, began_ms, now + kFaultShownFor};
     current.insert(fault.key());
     // The node's metrics tell sooner than the quarantine that space was freed.
     const bool may_be_freed = diagnosis::is_full_disk(fault.error.details) && (fault.kind == NodeFault::Kind::Store || !fault.is_present);
-    if (!may_be_freed) findings.push_back(diagnosis::quarantine_finding(fault, state));
+    if (!may_be_freed) findings.emplace_back(diagnosis::quarantine_finding(fault, state)).began_ms = began_ms;
   }
   std::erase_if(shown_, [&](const auto& entry) { return entry.second.until <= now; });
   for (const auto& [key, shown] : shown_) {
     if (current.contains(key) || shown.fault.job != 0 || diagnosis::is_full_disk(shown.fault.error.details)) continue;
-    findings.push_back(diagnosis::readmission_finding(shown.fault, state));
+    findings.emplace_back(diagnosis::readmission_finding(shown.fault, state)).began_ms = shown.began_ms;
   }
   if (restart_ && !job_.runs()) restart_->until = now + kFaultShownFor;
   if (restart_ && restart_->until <= now) restart_.reset();
@@ -189,6 +194,7 @@ void FaultResponse::show_findings() {
                         .sentence = "restarted: " + phrase::line(restart_->why),
                         .advice = "Check that node's machine, its network and its log.",
                         .place = {.node = node == state.nodes().end() ? "" : node->second.name},
+                        .began_ms = restart_->began_ms,
                         .hold = 0s,
                         .linger = 0s,
                         .of_node = true});

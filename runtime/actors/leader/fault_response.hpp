@@ -36,11 +36,13 @@ class FaultResponse {
  private:
   struct Shown {
     NodeFault fault;
+    std::int64_t began_ms = 0;
     ProcessingTime until;
   };
   struct Restart {
     ClusterNodeId node = 0;
     std::string why;
+    std::int64_t began_ms = 0;
     ProcessingTime until;
   };
 

@@ -194,19 +194,33 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
   }
 }
 
-/// A fault that the leader has located explains the job's restarts and failing checkpoints, so it takes their level and precedes them.
-void add_node_faults(const JobObservation& job, Findings& findings) {
-  Findings added;
-  for (Finding fault : job.faults) {
-    const auto is_same = [&](const Finding& other) { return other.cause == fault.cause && other.place.node == fault.place.node; };
-    if (std::ranges::any_of(findings, is_same)) continue;
+/// Adds the faults that the leader has located. The latest fault or loss of a node explains the job's restarts and failing checkpoints, so it
+/// precedes them and the earlier faults.
+void add_node_faults(const JobObservation& job, const JobPast& past, Findings& findings) {
+  constexpr std::int64_t kSameIncidentMs = 8000;  // between the loss of a node and the restart that it causes
+  Findings faults = job.faults;
+  std::erase_if(faults, [&](const Finding& fault) {
+    return std::ranges::any_of(findings,
+                               [&](const Finding& other) { return other.cause == fault.cause && other.place.node == fault.place.node; });
+  });
+  std::ranges::stable_sort(faults, std::greater(), &Finding::began_ms);
+  const bool is_current = !faults.empty() && !faults.front().of_node;
+  for (Finding& fault : faults) fault.of_node = true;
+  const auto lost = std::ranges::find(findings, Cause::LostNode, &Finding::cause);
+  const std::int64_t loss_ends_ms = lost == findings.end() ? 0 : lost->began_ms.value_or(0) + kSameIncidentMs;
+  if (!faults.empty() && faults.front().began_ms > loss_ends_ms) {
+    faults.front().of_node = false;
     for (const Finding& other : findings) {
-      if (other.cause != Cause::Restarts && other.cause != Cause::FailingCheckpoints && other.cause != Cause::SlowCheckpoint) continue;
-      if (!fault.of_node) fault.level = std::min(fault.level, other.level);
+      const bool is_symptom =
+          other.cause == Cause::Restarts || other.cause == Cause::FailingCheckpoints || other.cause == Cause::SlowCheckpoint;
+      if (is_current && is_symptom) faults.front().level = std::min(faults.front().level, other.level);
     }
-    added.push_back(std::move(fault));
+  } else if (lost != findings.end() && job.now_ms < loss_ends_ms + kNoticeLossMs &&
+             std::ranges::count(findings, Cause::Restarts, &Finding::cause) > 0) {
+    const auto is_later_restart = [&](const api::EventInfo& event) { return event.kind == "restart" && event.at_ms > loss_ends_ms; };
+    if (std::ranges::none_of(past.events, is_later_restart)) lost->of_node = false;
   }
-  findings.insert(findings.begin(), added.begin(), added.end());
+  findings.insert(findings.begin(), faults.begin(), faults.end());
 }
 
 }  // namespace
@@ -225,7 +239,7 @@ void find_outages(const JobObservation& job, const JobPast& past, Findings& find
   if (job.status == "waiting" && job.details.is(error_codes::kPartsUnavailable)) return findings.push_back(unavailable_state(job));
   if (std::optional<Finding> lost = lost_node_of(job, past)) findings.push_back(std::move(*lost));
   if (std::optional<Finding> restarts = restarts_of(job, past)) findings.push_back(std::move(*restarts));
-  add_node_faults(job, findings);
+  add_node_faults(job, past, findings);
   if (job.status != "waiting" || job.message.empty()) return;
   const bool has_summary = job.details.is(error_codes::kNoSlots);
   findings.push_back({.cause = Cause::NoSlots,
