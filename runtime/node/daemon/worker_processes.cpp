@@ -6,7 +6,6 @@
 #include <climits>
 #include <csignal>
 #include <cstring>
-#include <fstream>
 #include <list>
 #include <mutex>
 #include <thread>
@@ -21,16 +20,15 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/descriptor.hpp>
-#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
-#include <weir/coordination/worker_errors.hpp>
 #include <weir/coordination/worker_starts.hpp>
 #include <weir/node/child_process.hpp>
 #include <weir/node/oom_kills.hpp>
 #include <weir/node/shared_lease.hpp>
 #include <weir/node/worker_children.hpp>
+#include <weir/node/worker_death.hpp>
 #include <weir/node/worker_environment.hpp>
 #include <weir/node/worker_log_files.hpp>
 
@@ -40,34 +38,6 @@ namespace {
 constexpr Duration kExitWithin{4000};  // after SIGKILL
 constexpr int kWatchEveryMs = 1000;
 constexpr int kPiecesAtOnce = 16;            // of a worker's output
-
-std::string describe(int status) {
-  if (WIFSIGNALED(status)) {
-    const int signal = WTERMSIG(status);
-    return "killed by signal " + std::to_string(signal) + " (" + ::strsignal(signal) + ")";
-  }
-  return "exited with status " + std::to_string(WEXITSTATUS(status));
-}
-
-/// Signals that a program brings upon itself.
-bool is_crash(int status) {
-  if (!WIFSIGNALED(status)) return false;
-  const int signal = WTERMSIG(status);
-  return signal == SIGSEGV || signal == SIGBUS || signal == SIGABRT || signal == SIGFPE || signal == SIGILL;
-}
-
-/// Whether a thread of the process is in uninterruptible sleep, as on a hung disk.
-bool is_blocked_in_kernel(pid_t process) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator task("/proc/" + std::to_string(process) + "/task", error), last; task != last;
-       task.increment(error)) {
-    std::string fields;
-    std::getline(std::ifstream(task->path() / "stat"), fields);
-    const std::size_t state = fields.rfind(')') + 2;
-    if (state < fields.size() && fields[state] == 'D') return true;
-  }
-  return false;
-}
 
 /// For execve(). The result points into `words`.
 std::vector<char*> exec_list(const std::vector<std::string>& words) {
@@ -293,37 +263,19 @@ class WorkerProcesses::Thread {
   }
 
   void end(Running& worker, int status) {
-    using Cause = WorkerEnd::Cause;
     logs_.append({worker.job, worker.attempt}, worker.lines.finish());
-    const WorkerLogRecord& last = worker.lines.final_record();
-    WorkerEnd end{worker.job,
-                  worker.attempt,
-                  describe(status) + (last.is_final ? ": " + last.text : ""),
-                  worker.lines.last_lines(),
-                  is_crash(status) ? Cause::Itself : Cause::Outside,
-                  ErrorCode{last.code}};
-    const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-    const bool is_routine = was_killed && worker.told_to_end && worker.why.empty();
-    if (was_killed && !is_routine) end = with_cause_of_kill(std::move(end), worker);
+    const WorkerDeath death{.job = worker.job,
+                            .attempt = worker.attempt,
+                            .status = status,
+                            .told_to_end = worker.told_to_end.has_value(),
+                            .why = worker.why,
+                            .lease_expired = worker.lease->has_expired(steady_now()),
+                            .memory_ran_out = oom_kills_.happened_recently()};
+    WorkerEnd end = death.report(worker.lines);
+    const bool is_routine = death.is_routine();
     logs_.close({worker.job, worker.attempt}, is_routine ? "" : end.how);
     if (!is_routine) cleaner_.run([tag = tag_of(worker)] { remove_temporary_directories(tag); });
     options_.ended(std::move(end));
-  }
-
-  WorkerEnd with_cause_of_kill(WorkerEnd end, const Running& worker) const {
-    if (worker.lease->has_expired(steady_now())) {
-      end.how = "its lease expired: its node had no contact with a leader, or was paused";
-      end.details = error_codes::kLeaseExpired;
-    } else if (oom_kills_.happened_recently()) {  // its node may have lost the connection first
-      end.how += ": the machine or the node's cgroup ran out of memory";
-      end.cause = WorkerEnd::Cause::Itself;
-      end.details = error_codes::kOutOfMemory;
-    } else if (worker.told_to_end) {
-      end.how = "killed by its node: " + worker.why;
-    } else {
-      end.details = error_codes::kWorkerKilled;
-    }
-    return end;
   }
 
   /// Not more than a piece, since others write too.

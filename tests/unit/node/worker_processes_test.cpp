@@ -3,9 +3,12 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <csignal>
 #include <mutex>
 
 #include <doctest/doctest.h>
+
+#include <weir/node/worker_death.hpp>
 
 #include <support/process.hpp>
 #include <support/temporary_directory.hpp>
@@ -99,4 +102,14 @@ TEST_CASE("a worker that ends by itself leaves its status") {
   workers.run("exit 3");
   CHECK(workers.await_end().how == "exited with status 3");
   CHECK(workers.content("1-1.end") == "exited with status 3\n");
+}
+
+TEST_CASE("of all kills, only one for lack of memory counts as the job's own failure") {
+  const auto report = [](const WorkerDeath& death) { return death.report(WorkerOutput()); };
+  const WorkerEnd too_large = report({.status = SIGKILL, .memory_ran_out = true});
+  CHECK(too_large.details->code == "out_of_memory");
+  CHECK(too_large.cause == WorkerEnd::Cause::Itself);
+  CHECK(report({.status = SIGKILL}).details->code == "worker_killed");
+  CHECK(report({.status = SIGKILL, .lease_expired = true, .memory_ran_out = true}).details->code == "lease_expired");
+  CHECK(report({.status = SIGKILL, .told_to_end = true, .memory_ran_out = true}).cause == WorkerEnd::Cause::Outside);
 }
