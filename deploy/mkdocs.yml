@@ -180,6 +180,7 @@ nav:
       - Metrics: operations/metrics.md
       - Prometheus and Grafana: operations/monitoring.md
       - High availability: operations/failures.md
+      - Runbook: operations/runbook.md
       - What Weir deletes: operations/deletions.md
       - Upgrading Weir: operations/upgrading.md
 
