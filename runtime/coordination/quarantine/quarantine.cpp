@@ -116,20 +116,38 @@ void Quarantine::review_links(const std::map<ClusterNodeId, Nodes>& unheard, Pro
   }
 }
 
-/// Quarantines the end with more failed links, so that one bad node does not exclude all of its peers.
+/// Covers the failed links with few nodes: the node with the most links is blamed for all of them, and so on for the remaining links. One
+/// bad node thus excludes none of its peers, and of two groups that cannot reach each other, one stays whole.
 void Quarantine::choose_link_ends() {
-  std::map<std::pair<JobId, ClusterNodeId>, std::size_t> links;
-  for (const auto& [key, held] : held_) {
+  std::map<JobId, std::vector<NodeFault*>> links;
+  std::map<ClusterNodeId, std::size_t> daemon_links;
+  for (auto& [key, held] : held_) {
     if (held.fault.kind != NodeFault::Kind::Link) continue;
-    for (const ClusterNodeId end : {held.fault.node, held.fault.peer}) ++links[{held.fault.job, end}];
+    links[held.fault.job].push_back(&held.fault);
+    for (const ClusterNodeId end : {held.fault.node, held.fault.peer}) daemon_links[end] += held.fault.job == 0 ? 1 : 0;
   }
-  const auto choose = [&](NodeFault& fault) {
-    const auto blame = [&](ClusterNodeId end) { return std::tuple(links[{0, end}], links[{fault.job, end}], end != leader_, end); };
-    if (fault.kind == NodeFault::Kind::Link && blame(fault.node) < blame(fault.peer)) std::swap(fault.node, fault.peer);
-  };
-  for (auto& [key, held] : held_) choose(held.fault);
+  Nodes blamed_for_all;  // job 0 comes first, and the links of each job follow its choice
+  for (auto& [job, uncovered] : links) {
+    while (!uncovered.empty()) {
+      std::map<ClusterNodeId, std::size_t> counts;
+      for (const NodeFault* link : uncovered) {
+        for (const ClusterNodeId end : {link->node, link->peer}) ++counts[end];
+      }
+      const auto blame = [&](const auto& end) {
+        return std::tuple(blamed_for_all.contains(end.first), end.second, daemon_links[end.first], end.first != leader_, end.first);
+      };
+      const ClusterNodeId worst = std::ranges::max_element(counts, {}, blame)->first;
+      if (job == 0) blamed_for_all.insert(worst);
+      for (NodeFault* link : uncovered) {
+        if (link->peer == worst) std::swap(link->node, link->peer);
+      }
+      std::erase_if(uncovered, [&](const NodeFault* link) { return link->node == worst; });
+    }
+  }
   for (Change& change : changes_) {
-    if (!change.is_readmitted) choose(change.fault);
+    const auto held = held_.find(change.fault.key());
+    if (!change.is_readmitted && held != held_.end() && held->second.fault.node != change.fault.node)
+      std::swap(change.fault.node, change.fault.peer);
   }
 }
 

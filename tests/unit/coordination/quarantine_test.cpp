@@ -118,6 +118,13 @@ TEST_CASE("failed links exclude their common end from tasks, and each end from t
   CHECK(cluster.quarantine.empty());
 }
 
+TEST_CASE("of two groups that cannot reach each other, only one is quarantined") {
+  ProbedCluster cluster;
+  cluster.unheard[1] = cluster.unheard[3] = {2, 4};
+  cluster.run(4s);
+  CHECK(cluster.quarantine.exclusions(1) == std::vector<NodeSet>{{2, 4}, {1, 3}});
+}
+
 TEST_CASE("a node that the leader does not hear either has no failed link") {
   ProbedCluster cluster;
   cluster.disks.erase(2);
