@@ -63,6 +63,7 @@ class ClusterLog final : public LogTransport, public LogObserver {
   /// Asks one of these that has a vote to lead, if there is any; each time the next of them, since one may not answer. To a node that
   /// is to end itself the lead would only be a burden.
   void hand_over();
+  void hand_over_to(std::uint64_t voter) { log_->step_down(voter); }
   bool leads() const { return log_->leadership().standing != Standing::Follower; }
   /// Their addresses are those that they had when they got their votes.
   std::map<std::uint64_t, std::string> voters() const;

@@ -53,6 +53,8 @@ struct NodeActorOptions {
   std::function<void(std::set<std::uint64_t> voters)> staying = [](const auto&) {};
   /// Those of the replicated log, as far as this node knows, with the addresses that they had when they got their votes.
   std::function<std::map<std::uint64_t, std::string>()> voters = [] { return std::map<std::uint64_t, std::string>(); };
+  /// Transfers the leadership to a voter.
+  std::function<void(std::uint64_t voter)> hand_over = [](std::uint64_t) {};
   /// Describes a slow or failed disk under this node's log; empty if there is no problem.
   std::function<std::string()> log_problem = [] { return std::string(); };
   SerialThread* savepoints = nullptr;  // as StoreActorOptions has it

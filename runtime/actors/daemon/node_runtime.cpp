@@ -106,6 +106,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   node.joined = join;
   node.staying = [log](std::set<std::uint64_t> voters) { log->note_staying(std::move(voters)); };
   node.voters = [log] { return log->voters(); };
+  node.hand_over = [log](std::uint64_t voter) { log->hand_over_to(voter); };
   node.log_problem = [log] { return log_disk_problem(log->status()); };
   node.log_message = [log](const std::string& bytes) { log->receive(bytes); };
   const std::string cluster = node.cluster;

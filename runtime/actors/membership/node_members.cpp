@@ -309,6 +309,12 @@ void NodeMembers::carry_out(const membership::Rejoin&) const {
   callbacks_.declared_dead();
 }
 
+void NodeMembers::carry_out(const membership::HandOver& hand_over) const {
+  options_.services->log(Level::Warning,
+                         "transferring the leadership to node '" + hand_over.successor.node.name + "', which reaches more nodes");
+  options_.hand_over(hand_over.successor.voter);
+}
+
 message::Packet NodeMembers::to_packet(const MemberMessage& content) const {
   const auto packet = [](const auto& record) { return message::make_packet(0, 0, record); };
   if (const auto* hello = std::get_if<membership::Hello>(&content)) return packet(to_hello(hello->node, cluster_));

@@ -69,6 +69,7 @@ class NodeMembers {
   void carry_out(const membership::Propose& propose) const;
   void carry_out(const membership::Lease& lease) const { callbacks_.lease(lease.until); }
   void carry_out(const membership::Rejoin& rejoin) const;
+  void carry_out(const membership::HandOver& hand_over) const;
   message::Packet to_packet(const MemberMessage& content) const;
   void tell(const caf::actor& other, const MemberMessage& content) const;
   void introduce(const caf::actor& other, const std::string& address) const;

@@ -48,6 +48,7 @@ void MemberProtocol::on_beat(ClusterNodeId from, const membership::Beat& beat, P
   leader_.heard(beat.leader, beat.term);
   follow_leader(now);
   if (const NodeAnnouncement& peer = view_.member(from)->node; peer.lease_ms == 0) on_legacy_beat(peer, beat, now);
+  else compare_reach(peer, beat, now);
 }
 
 void MemberProtocol::on_goodbye(ClusterNodeId from, const membership::Goodbye& goodbye, ProcessingTime now) {
@@ -131,6 +132,14 @@ void MemberProtocol::judge(ProcessingTime now) {
   if (!term_ || !leader_.here()) return;
   for (EntryChange& change : term_->judge.review({view_, term_->leases, verdicts_, admitted_}, now))
     effects_.emplace_back(membership::Propose{std::move(change), term_->number});
+}
+
+void MemberProtocol::compare_reach(const NodeAnnouncement& peer, const membership::Beat& beat, ProcessingTime now) {
+  if (!term_ || !leader_.here() || !voters_.contains(peer.voter) || beat.draining) return;
+  const auto reach = [&](const membership::Beat& of) {
+    return std::ranges::count_if(of.heard, [&](ClusterNodeId node) { return admitted_.contains(node); });
+  };
+  if (term_->reach.prefers(peer.node.id, reach(beat) - reach(beat_for(0)), now)) effects_.emplace_back(membership::HandOver{peer});
 }
 
 bool MemberProtocol::leads(ClusterNodeId node) const {

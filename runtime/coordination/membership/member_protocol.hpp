@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <weir/coordination/known_leader.hpp>
+#include <weir/coordination/leader_reach.hpp>
 #include <weir/coordination/member_messages.hpp>
 #include <weir/coordination/node_judge.hpp>
 
@@ -37,10 +38,14 @@ struct Lease {
 };
 /// This incarnation has ended: kill all workers. The node continues as a new one.
 struct Rejoin {};
+/// Transfer the leadership to this voter, which reaches more nodes.
+struct HandOver {
+  NodeAnnouncement successor;
+};
 
 }  // namespace membership
 
-using MemberEffect = std::variant<membership::Send, membership::Propose, membership::Lease, membership::Rejoin>;
+using MemberEffect = std::variant<membership::Send, membership::Propose, membership::Lease, membership::Rejoin, membership::HandOver>;
 
 class MemberProtocol {
  public:
@@ -99,6 +104,7 @@ class MemberProtocol {
     std::uint64_t number = 0;
     LeaseGrantor leases = {};
     NodeJudge judge = {};
+    LeaderReach reach = {};
   };
 
   const NodeAnnouncement& self() const { return view_.self(); }
@@ -108,6 +114,7 @@ class MemberProtocol {
   void rejoin(std::uint64_t over, ProcessingTime now);
   void follow_leader(ProcessingTime now);
   void judge(ProcessingTime now);
+  void compare_reach(const NodeAnnouncement& peer, const membership::Beat& beat, ProcessingTime now);
 
   void request_lease(ProcessingTime now);
   void check_quorum(ProcessingTime now);
