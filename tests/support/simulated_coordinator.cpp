@@ -51,7 +51,7 @@ void SimulatedCoordinator::on_leads(bool leads) {
   guarded([&] {
     if (leads == this->leads()) return;
     if (!leads) return leading_.reset();
-    leading_.emplace(static_cast<LeaderSurroundings&>(*this), LeaderOptions{Duration(1000), began_ + kPatience});
+    leading_.emplace(static_cast<LeaderSurroundings&>(*this), LeaderOptions{Duration(1000), now() + (began_ + kPatience - time_.now())});
   });
 }
 
@@ -64,7 +64,7 @@ void SimulatedCoordinator::on_packet(ClusterNodeId from, const message::Packet& 
 void SimulatedCoordinator::on_members(const std::vector<MembershipEvent>& events, std::vector<ClusterMember> members) {
   guarded([&] {
     members_ = std::move(members);
-    if (leading_) leading_->on_members(events);
+    if (leading_ && !events.empty()) leading_->on_members(events);
   });
 }
 
@@ -88,7 +88,7 @@ void SimulatedCoordinator::arm() {
   if (!next || (armed_ && *armed_ <= *next)) return;
   const ProcessingTime due = std::max(*next, now() + Duration(1));
   armed_ = due;
-  time_.at(due, [this, due, alive = std::weak_ptr(alive_)] {
+  after(due - now(), [this, due, alive = std::weak_ptr(alive_)] {
     if (!alive.expired()) tick(due);
   });
 }

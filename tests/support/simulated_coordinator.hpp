@@ -31,7 +31,7 @@ class CoordinatorSurroundings {
   virtual void wrong(const std::string& what) = 0;
 };
 
-class SimulatedCoordinator final : public LeaderSurroundings {
+class SimulatedCoordinator : public LeaderSurroundings {
  public:
   SimulatedCoordinator(SimulatedTime& time, const NodeAnnouncement& self, CoordinatorSurroundings& surroundings)
       : time_(time), self_(self), surroundings_(surroundings), began_(time.now()) {}
@@ -66,6 +66,7 @@ class SimulatedCoordinator final : public LeaderSurroundings {
   void last_seen(JobId, const LiveJob&) override {}
 
  private:
+  virtual void after(Duration delay, std::function<void()> action) { time_.after(delay, std::move(action)); }
   template <class Act>
   void guarded(Act&& act);
   void check(const message::Packet& packet);
