@@ -45,6 +45,16 @@ class Membership(hosts.HostsTest):
         self.network.drop(leader.number, follower.number)
         self.check_job_leaves(job, follower)
 
+    def test_a_leader_that_misses_two_nodes_is_replaced(self):
+        job, leader, _ = self.start_job_on_three_nodes()
+        for host in self.start_nodes(2, "--coordinator", "false"):
+            self.network.cut(leader.number, host.number)
+        self.wait_until(lambda: self.leader() is not leader, "another leader")
+        self.await_progress(job)
+        self.network.heal()
+        self.await_all_nodes()
+        self.assert_counted(job)
+
     def test_a_stopped_job_has_no_worker_on_an_isolated_node(self):
         job, _, follower = self.start_job_on_three_nodes()
         self.network.isolate(follower.number)
