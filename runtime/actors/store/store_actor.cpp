@@ -9,11 +9,13 @@
 
 #include <weir/actors/export_queue.hpp>
 #include <weir/actors/long_packets.hpp>
+#include <weir/actors/part_reads.hpp>
 #include <weir/actors/part_store.hpp>
 #include <weir/actors/part_transfer.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/store_deadlines.hpp>
 #include <weir/state/part_list.hpp>
@@ -38,8 +40,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::DiskDone)
 namespace weir {
 namespace {
 
-std::string describe(const wire::PartName& name) { return to_text(ChunkId{name.checkpoint, name.node, name.index, name.sequence}); }
-
 constexpr const char* kKeeperGone = "a node that was to store a replica is gone";
 
 class Store {
@@ -52,7 +52,7 @@ class Store {
   /// The one catch site of the store: what one request brings about costs that request.
   void on_packet(const message::Packet& packet) {
     try {
-      note_progress();
+      deadlines_.progressed(sending_node());
       take(packet);
       arm();
     } catch (...) {
@@ -68,7 +68,7 @@ class Store {
     dispatch<wire::StoreParts>(packet, [&](const auto& m) { on_store(packet, m); });
     dispatch<wire::PartsStored>(packet, [&](const auto& m) { on_stored(m); });
     dispatch<wire::ReadParts>(packet, [&](const auto& m) { on_read(packet, m); });
-    dispatch<wire::PartsRead>(packet, [&](const auto& m) { asker() == self_ ? on_own_parts(m) : on_parts(m); });
+    dispatch<wire::PartsRead>(packet, [&](const auto& m) { asker() == self_ ? on_own_parts(m) : reads_.on_parts(sending_node(), m); });
     dispatch<wire::CountParts>(packet, [&](const auto& m) { on_count(packet.attempt, m); });
     dispatch<wire::CopyParts>(packet, [&](const auto& m) { on_copy(packet.attempt, m); });
     dispatch<wire::KeepParts>(packet, [&](const auto& m) { on_keep(m); });
@@ -91,14 +91,8 @@ class Store {
 
   void on_others(const message::OtherNodes& others) {
     options_.others = others.others;
-    const auto is_gone = [&](const caf::node_id& process) {
-      return std::none_of(options_.others->begin(), options_.others->end(),
-                          [&](const auto& other) { return other.second.node() == process; });
-    };
     std::erase_if(cutters_, [&](const auto& entry) { return is_gone(entry.first); });
     std::erase_if(joiners_, [&](const auto& entry) { return is_gone(entry.first.first); });
-    // Nobody waits for an answer over a connection that is gone; pieces of it would never be acknowledged.
-    std::erase_if(reading_, [&](const auto& entry) { return entry.second.for_store && is_gone(entry.second.asker.node()); });
     for (const ClusterNodeId node : awaited()) {
       if (node != options_.node && !options_.others->contains(node)) stop_waiting(node, {kKeeperGone}, 0);
     }
@@ -111,19 +105,6 @@ class Store {
     std::uint64_t request = 0;  // the asker's number
     std::set<ClusterNodeId> waiting;  // nodes, this one among them
   };
-  struct Reading {
-    caf::actor asker;
-    std::uint64_t attempt = 0;
-    std::uint64_t request = 0;
-    bool for_store = false;  // of another node
-    std::set<wire::PartName> missing;
-    std::set<ClusterNodeId> waiting;  // nodes, this one among them
-    enum class Stage : std::uint8_t { Here, Everywhere, Downloading } stage = Stage::Here;
-    std::vector<wire::PartBytes> found = {};
-    Duration age{0};
-    std::string local_error = {};
-  };
-
   struct Copying {
     caf::actor asker;
     std::uint64_t attempt = 0;
@@ -170,21 +151,22 @@ class Store {
   }
 
   std::set<ClusterNodeId> awaited() const {
-    std::set<ClusterNodeId> nodes;
+    std::set<ClusterNodeId> nodes = reads_.awaited();
     for (const auto& [number, one] : storing_) nodes.insert(one.waiting.begin(), one.waiting.end());
-    for (const auto& [number, one] : reading_) nodes.insert(one.waiting.begin(), one.waiting.end());
     return nodes;
   }
 
-  void note_progress() {
-    for (const auto& [node, other] : *options_.others) {
-      if (same_node(other)) deadlines_.progressed(node);
-    }
+  /// Returns 0 if the process is not that of another connected node.
+  ClusterNodeId node_of(const caf::node_id& process) const {
+    const auto other = std::ranges::find_if(*options_.others, [&](const auto& one) { return one.second.node() == process; });
+    return other == options_.others->end() ? 0 : other->first;
   }
+  bool is_gone(const caf::node_id& process) const { return node_of(process) == 0; }
+  ClusterNodeId sending_node() const { return self_->current_sender() ? node_of(self_->current_sender()->node()) : 0; }
 
   /// The timer runs only while something is outstanding.
   void arm() {
-    const bool is_idle = storing_.empty() && reading_.empty() && !upload_ && !exports_.is_running();
+    const bool is_idle = storing_.empty() && reads_.empty() && !upload_ && !exports_.is_running();
     if (is_idle || std::exchange(is_armed_, true)) return;
     self_->delayed_send(self_, StoreDeadlines::kTick, DiskDone{[this] { tick(); }});
   }
@@ -198,10 +180,7 @@ class Store {
     if (std::exchange(operations_, operations) != operations) deadlines_.progressed(options_.node);
     for (const auto& [node, waited] : deadlines_.tick(awaited()))
       stop_waiting(node, {"a checkpoint store has made no progress for " + to_text(waited), error_codes::kDiskTimeout}, node);
-    for (auto& [number, reading] : reading_) {
-      reading.age += StoreDeadlines::kTick;
-      if (reading.age >= StoreDeadlines::kHedgeAfter && ask_others(number, reading)) is_disk_behind_ = true;
-    }
+    reads_.tick(StoreDeadlines::kTick);
     if (upload_ && options_.activity->is_hung) refuse_upload();
   }
 
@@ -211,10 +190,7 @@ class Store {
       const auto one = next++;
       if (one->second.waiting.contains(node)) finish_storing(one, why, blamed);
     }
-    for (auto next = reading_.begin(); next != reading_.end();) {
-      const auto one = next++;
-      if (one->second.waiting.erase(node) > 0) finish_reading(one);
-    }
+    reads_.stop_waiting(node);
   }
 
   void on_upload(const wire::UploadRequest& request) {
@@ -302,10 +278,7 @@ class Store {
     if (one == storing_.end()) return;
     if (!stored.error.empty())
       return finish_storing(one, wire::received_error(stored.error, stored.details).with_context("another node: "), stored.node);
-    for (const ClusterNodeId node : one->second.waiting) {
-      const auto other = options_.others->find(node);
-      if (other != options_.others->end() && same_node(other->second)) return stored_by(one, node);
-    }
+    stored_by(one, sending_node());
   }
 
   void stored_by(std::map<std::uint64_t, Storing>::iterator one, ClusterNodeId node) {
@@ -313,92 +286,43 @@ class Store {
     if (one->second.waiting.empty()) finish_storing(one, {});
   }
 
-  /// Whether what is being handled came from that node's process.
-  bool same_node(const caf::actor& other) const { return self_->current_sender() && self_->current_sender()->node() == other.node(); }
-
   void finish_storing(std::map<std::uint64_t, Storing>::iterator one, const Error& error, ClusterNodeId failed = 0) {
     tell(one->second.asker, one->second.attempt, wire::PartsStored{one->second.request, error.message, failed, *error.details});
     storing_.erase(one);
   }
 
   void on_read(const message::Packet& packet, const wire::ReadParts& request) {
-    const std::uint64_t number = ++last_number_;
-    Reading& reading = reading_[number];
-    reading = {asker(),        packet.attempt, request.request, !request.ask_others, {request.parts.begin(), request.parts.end()},
-               {options_.node}};
-    with_disk([names = request.parts](JobPartStore& store) -> Result<JobPartStore::Found> { return store.read(names); },
-              [this, number](Result<JobPartStore::Found> found) { on_read_here(number, std::move(found)); });
-    if (is_disk_behind_ || options_.activity->is_hung) ask_others(number, reading);
+    const auto answer = [this, to = asker(), attempt = packet.attempt,
+                         for_store = !request.ask_others && sending_node() != 0](const wire::PartsRead& read) {
+      if (!for_store) tell(to, attempt, read);
+      else if (!is_gone(to.node())) tell_store(to, attempt, read);  // otherwise its pieces would never be acknowledged
+    };
+    if (options_.activity->is_hung) reads_.distrust_disk();
+    reads_.add(request, {packet.attempt, answer});
   }
 
-  /// Returns false if they have been asked already, or must not be asked.
-  bool ask_others(std::uint64_t number, Reading& reading) {
-    if (reading.for_store || reading.stage != Reading::Stage::Here) return false;
-    reading.stage = Reading::Stage::Everywhere;
-    const wire::ReadParts request{number, {reading.missing.begin(), reading.missing.end()}, false};
-    for (const auto& [node, other] : *options_.others) {
-      reading.waiting.insert(node);
-      tell_store(other, reading.attempt, request);
-    }
-    return true;
+  void read_here(const wire::ReadParts& request) {
+    with_disk([names = request.parts](JobPartStore& store) -> Result<PartReads::Parts> { return store.read(names).parts; },
+              [this, number = request.request](Result<PartReads::Parts> parts) {
+                if (parts) reads_.on_parts(options_.node, {number, std::move(parts).or_throw(), ""});
+                else reads_.on_parts(options_.node, {number, {}, parts.error().message});
+              });
   }
 
-  static void add_parts(Reading& reading, std::vector<wire::PartBytes> parts) {
-    for (wire::PartBytes& part : parts) {
-      if (reading.missing.erase({part.checkpoint, part.node, part.index, part.sequence}) > 0) reading.found.push_back(std::move(part));
-    }
-  }
-
-  void on_read_here(std::uint64_t number, Result<JobPartStore::Found> result) {
-    const auto one = reading_.find(number);
-    if (one == reading_.end()) return;
-    is_disk_behind_ = false;
-    if (result) add_parts(one->second, std::move(result).or_throw().parts);
-    else one->second.local_error = "; " + result.error().message;
-    one->second.waiting.erase(options_.node);
-    finish_reading(one);
-  }
-
-  void on_parts(const wire::PartsRead& parts) {
-    const auto one = reading_.find(parts.request);
-    if (one == reading_.end()) return;
-    add_parts(one->second, parts.parts);
-    std::erase_if(one->second.waiting, [&](ClusterNodeId node) {
-      const auto other = options_.others->find(node);
-      return other != options_.others->end() && same_node(other->second);
-    });
-    finish_reading(one);
-  }
-
-  void finish_reading(std::map<std::uint64_t, Reading>::iterator one) {
-    Reading& reading = one->second;
-    if (reading.stage == Reading::Stage::Downloading) return;
-    if (reading.for_store) reading.missing.clear();  // the asker looks for the rest
-    if (!reading.missing.empty()) ask_others(one->first, reading);
-    if (!reading.missing.empty() && !reading.waiting.empty()) return;
-    if (reading.missing.empty() || !transfer_.has_folder()) return answer_reading(one, {});
-    reading.stage = Reading::Stage::Downloading;
-    transfer_.download(reading.missing, [this, number = one->first](const auto& parts) { on_downloaded(number, parts); });
+  std::vector<ClusterNodeId> ask_others(std::uint64_t attempt, const wire::ReadParts& request) {
+    for (const auto& [node, other] : *options_.others) tell_store(other, attempt, request);
+    return map_keys(*options_.others);
   }
 
   /// The parts stay here, so that the next checkpoint can build on them.
-  void on_downloaded(std::uint64_t number, const backup::StorageResult<std::vector<wire::PartBytes>>& parts) {
-    if (!parts) return answer_reading(reading_.find(number), ", and cannot be downloaded: " + parts.error().message);
-    add_parts(reading_.at(number), *parts);
-    write_parts(&JobPartStore::write_copies, *parts,
-                [this, number](const Result<void>&) { answer_reading(reading_.find(number), ", nor in the checkpoint directory"); });
-  }
-
-  void answer_reading(std::map<std::uint64_t, Reading>::iterator one, const std::string& of_download) {
-    Reading& reading = one->second;
-    std::string error;
-    if (!reading.missing.empty()) {
-      error = "part " + describe(*reading.missing.begin()) + " and " + std::to_string(reading.missing.size() - 1) +
-              " others are not available on any running node" + of_download + reading.local_error;
-    }
-    const wire::PartsRead answer{reading.request, std::move(reading.found), error};
-    reading.for_store ? tell_store(reading.asker, reading.attempt, answer) : tell(reading.asker, reading.attempt, answer);
-    reading_.erase(one);
+  bool download(std::uint64_t number, const std::set<wire::PartName>& names) {
+    if (!transfer_.has_folder()) return false;
+    transfer_.download(names, [this, number](const backup::StorageResult<PartReads::Parts>& parts) {
+      if (!parts) return reads_.on_downloaded(number, Error{parts.error().message});
+      write_parts(&JobPartStore::write_copies, *parts,
+                  [this, number, kept = *parts](const Result<void>&) { reads_.on_downloaded(number, kept); });
+    });
+    return true;
   }
 
   void on_count(std::uint64_t attempt, const wire::CountParts& count) {
@@ -486,12 +410,13 @@ class Store {
   std::uint64_t attempt_ = 0;               // parts of older ones are refused
   std::uint64_t last_number_ = 0;           // of requests to other nodes
   std::map<std::uint64_t, Storing> storing_;
-  std::map<std::uint64_t, Reading> reading_;
+  PartReads reads_{
+      options_.node,
+      {std::bind_front(&Store::read_here, this), std::bind_front(&Store::ask_others, this), std::bind_front(&Store::download, this)}};
   std::map<std::uint64_t, Copying> copying_;
   std::optional<std::pair<caf::actor, std::uint64_t>> upload_;  // the leader and its unanswered request
   StoreDeadlines deadlines_;
   bool is_armed_ = false;
-  bool is_disk_behind_ = false;   // other nodes answer reads sooner than this disk
   std::uint64_t operations_ = 0;  // of the disk, at the last tick
   CheckpointId newest_written_ = 0;
   CheckpointId newest_kept_ = 0;
