@@ -4,7 +4,6 @@
 #include <utility>
 
 #include <weir/coordination/fault_findings.hpp>
-#include <weir/coordination/phrases.hpp>
 #include <weir/wire/legacy_errors.hpp>
 
 namespace weir {
@@ -12,7 +11,6 @@ namespace {
 
 constexpr Duration kFaultCheckInterval{1000};
 constexpr Duration kWaitForHungNode{6000};  // in addition to the time that the disk's probe has waited
-constexpr Duration kFaultShownFor{20'000};  // after it is over
 
 }  // namespace
 
@@ -29,7 +27,7 @@ void FaultResponse::on_quarantine(const Quarantine::Change& change) {
   if (is_stalled) copies_.doubt();
   if (fault.kind == NodeFault::Kind::HungDisk) change_.on_node_lost(fault.node);
   if (!is_affected_by(fault)) return;
-  shown_[fault.key()] = {fault, job_.environment.wall_clock_ms(), job_.now() + kFaultShownFor};
+  recent_.add(fault, job_.environment.wall_clock_ms());
   wants_checkpoint_ = true;
   const auto pending = job_.supervisor.checkpoints().under_way();
   if (!pending || fault.job != 0 || fault.kind == NodeFault::Kind::FailingDisk || !layout_.stores_through(fault)) return;
@@ -52,7 +50,7 @@ void FaultResponse::observe(const JobEffect& effect) {
   } else if (std::holds_alternative<effect::Trigger>(effect)) {
     wants_checkpoint_ = false;
   } else if (std::holds_alternative<effect::Go>(effect)) {
-    wants_checkpoint_ = !shown_.empty();  // the sinks have waited long enough
+    wants_checkpoint_ = recent_.has_faults();  // the sinks have waited long enough
   } else if (std::holds_alternative<effect::Complete>(effect)) {
     file_errors_.on_checkpoint(job_.now());
     blocked_.on_checkpoint();
@@ -78,15 +76,14 @@ void FaultResponse::on_link_failed(ClusterNodeId from, std::uint32_t peer) {
   if (!has_attempt() || peer >= job_.workers.size()) return;
   const ClusterNodeId other = (job_.workers.begin() + peer)->node;
   links_.broke({from, other});
-  if (shown_.contains(NodeFault{NodeFault::Kind::Link, from, other}.key())) return;
+  if (recent_.has({NodeFault::Kind::Link, from, other})) return;
   explain_restart(other, "the link between the workers on " + job_.node_named(from) + " and " + job_.node_named(other) + " failed");
 }
 
 void FaultResponse::on_node_gone(ClusterNodeId node) {
   links_.excuse(node);
   heard_.erase(node);
-  std::erase_if(shown_, [&](const auto& entry) { return entry.second.fault.node == node || entry.second.fault.peer == node; });
-  if (restart_ && restart_->node == node) restart_.reset();  // the diagnosis reports lost nodes anyway
+  recent_.forget(node);
 }
 
 /// A frozen worker is killed by its node, but the first sign of it may be a failed link of another worker.
@@ -99,7 +96,7 @@ void FaultResponse::find_silent_worker() {
 }
 
 void FaultResponse::explain_restart(ClusterNodeId node, const std::string& why) {
-  restart_ = Restart{node, why, job_.environment.wall_clock_ms(), job_.now() + kFaultShownFor};
+  recent_.add_restart(node, why, job_.environment.wall_clock_ms());
   due_ = job_.now();
 }
 
@@ -122,7 +119,6 @@ bool FaultResponse::retries_elsewhere(ClusterNodeId node, const TaskFailure& fai
   if (!recurs && failure.remedy == TaskFailure::Remedy::Restart && job_.runs()) return false;  // an ordinary restart may suffice
   if (!has_room_without(file_errors_.nodes()) || !file_errors_.spend_retry()) {
     quarantine().acquit(job_.id, NodeFault::Kind::Mount, job_.now());
-    std::erase_if(shown_, [](const auto& entry) { return entry.second.fault.kind == NodeFault::Kind::Mount; });
     if (job_.environment.nodes_up().size() > 1) job_.environment.inform(job_.id, "a file error occurred on " + job_.node_named(node));
     return false;
   }
@@ -139,7 +135,7 @@ std::optional<TaskFailure> FaultResponse::pursue() {
   if (due_ && *due_ <= job_.now()) {
     if (!blocked) blocked = blocked_node();
     show_findings();
-    const bool is_idle = quarantine().empty() && shown_.empty() && !restart_;
+    const bool is_idle = quarantine().empty() && recent_.empty();
     due_ = is_idle ? std::nullopt : std::optional(job_.now() + kFaultCheckInterval);
   }
   if (!blocked || !has_attempt() || !has_room_without({*blocked})) return std::nullopt;
@@ -167,39 +163,12 @@ std::optional<ClusterNodeId> FaultResponse::blocked_node() {
 }
 
 void FaultResponse::show_findings() {
-  const ClusterState& state = job_.environment.state();
-  const ProcessingTime now = job_.now();
-  diagnosis::Findings findings;
-  std::set<NodeFault::Key> current;
-  for (const NodeFault& fault : quarantine().faults(job_.id)) {
-    if (!shown_.contains(fault.key()) && !is_affected_by(fault)) continue;
-    const std::int64_t began_ms = shown_.contains(fault.key()) ? shown_[fault.key()].began_ms : job_.environment.wall_clock_ms();
-    shown_[fault.key()] = {fault, began_ms, now + kFaultShownFor};
-    current.insert(fault.key());
-    // The node's metrics tell sooner than the quarantine that space was freed.
-    const bool may_be_freed = diagnosis::is_full_disk(fault.error.details) && (fault.kind == NodeFault::Kind::Store || !fault.is_present);
-    if (!may_be_freed) findings.emplace_back(diagnosis::quarantine_finding(fault, state)).began_ms = began_ms;
+  const std::vector<NodeFault> current = quarantine().faults(job_.id);
+  for (const NodeFault& fault : current) {
+    if (!recent_.has(fault) && is_affected_by(fault)) recent_.add(fault, job_.environment.wall_clock_ms());
   }
-  std::erase_if(shown_, [&](const auto& entry) { return entry.second.until <= now; });
-  for (const auto& [key, shown] : shown_) {
-    if (current.contains(key) || shown.fault.job != 0 || diagnosis::is_full_disk(shown.fault.error.details)) continue;
-    findings.emplace_back(diagnosis::readmission_finding(shown.fault, state)).began_ms = shown.began_ms;
-  }
-  if (restart_ && !job_.runs()) restart_->until = now + kFaultShownFor;
-  if (restart_ && restart_->until <= now) restart_.reset();
-  if (restart_) {
-    const auto node = state.nodes().find(restart_->node);
-    findings.push_back({.cause = diagnosis::Cause::Restarts,
-                        .level = diagnosis::Level::Warning,
-                        .sentence = "restarted: " + phrase::line(restart_->why),
-                        .advice = "Check that node's machine, its network and its log.",
-                        .place = {.node = node == state.nodes().end() ? "" : node->second.name},
-                        .began_ms = restart_->began_ms,
-                        .hold = 0s,
-                        .linger = 0s,
-                        .of_node = true});
-  }
-  job_.live.faults = std::move(findings);
+  if (!job_.runs()) recent_.prolong_restart();
+  job_.live.faults = recent_.update(current, job_.environment.state(), job_.now());
 }
 
 }  // namespace weir

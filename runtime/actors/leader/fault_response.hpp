@@ -7,6 +7,7 @@
 #include <weir/actors/copy_repair.hpp>
 #include <weir/actors/part_layout.hpp>
 #include <weir/coordination/job_evidence.hpp>
+#include <weir/coordination/recent_faults.hpp>
 
 namespace weir {
 
@@ -34,18 +35,6 @@ class FaultResponse {
   std::optional<ProcessingTime> next_event() const { return due_; }
 
  private:
-  struct Shown {
-    NodeFault fault;
-    std::int64_t began_ms = 0;
-    ProcessingTime until;
-  };
-  struct Restart {
-    ClusterNodeId node = 0;
-    std::string why;
-    std::int64_t began_ms = 0;
-    ProcessingTime until;
-  };
-
   Quarantine& quarantine() const { return job_.environment.quarantine(); }
   bool has_attempt() const { return job_.supervisor.phase() <= JobSupervisor::Phase::Running; }
   bool is_affected_by(const NodeFault& fault) const;
@@ -64,8 +53,7 @@ class FaultResponse {
   BlockedTasks blocked_;
   std::map<ClusterNodeId, ProcessingTime> heard_;  // the last metrics of each worker
   std::map<ClusterNodeId, Duration> waited_;       // for workers on hung disks, since the job's last progress
-  std::map<NodeFault::Key, Shown> shown_;          // the faults that have affected this job
-  std::optional<Restart> restart_;
+  RecentFaults recent_;
   bool wants_checkpoint_ = false;
   std::optional<ProcessingTime> due_;
 };
