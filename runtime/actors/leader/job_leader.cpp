@@ -29,6 +29,10 @@ JobLogLine line_about_job(const ClusterState& state, JobId job, const std::strin
   return {job, record != nullptr ? record->spec.name : "", text};
 }
 
+void record_zones(ZoneLabels& zones, const std::vector<ClusterMember>& members) {
+  for (const ClusterMember& member : members) zones[member.node.node.id] = member.node.zone;
+}
+
 }  // namespace
 
 bool LeaderSurroundings::may_hold_lease(ClusterNodeId node) const {
@@ -36,6 +40,8 @@ bool LeaderSurroundings::may_hold_lease(ClusterNodeId node) const {
 }
 
 JobLeader::JobLeader(LeaderSurroundings& surroundings, LeaderOptions options) : around_(surroundings), options_(options) {
+  zones_[self().node.id] = self().zone;
+  record_zones(zones_, around_.members());
   admit(self());
   greet(self().node.id);
   for (const ClusterMember& member : around_.members()) {
@@ -127,6 +133,7 @@ void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
 }
 
 void JobLeader::on_members(const std::vector<MembershipEvent>& events) {
+  record_zones(zones_, around_.members());
   for (const MembershipEvent& event : events) {
     if (const auto* dead = std::get_if<membership::NodeDead>(&event)) quarantine_.forget(dead->id);
     if (const auto* left = std::get_if<membership::NodeLeft>(&event)) quarantine_.forget(left->node.id);
@@ -257,7 +264,6 @@ void JobLeader::run(JobId job) {
 
 /// The cluster remembers it from now on, and only then it may be given work.
 void JobLeader::admit(const NodeAnnouncement& node) {
-  zones_[node.node.id] = node.zone;
   propose(command::AdmitNode{node.node}, [&around = around_](const Logged& applied) {
     if (!applied) around.log(NodeServices::Level::Error, applied.error().message);
   });
