@@ -53,11 +53,9 @@ std::string machine_name() {
 class StatsReader final : public SplitReader<SystemSample> {
  public:
   StatsReader(SystemStats options, std::int64_t taken, OperatorContext& context)
-      : options_(std::move(options)),
-        context_(context),
-        taken_(taken),
-        last_(ticks()),
-        due_(context.now() + options_.every) {}
+      : options_(std::move(options)), context_(context), taken_(taken), last_(ticks()), due_(context.now() + options_.every) {
+    use_monotonic_clock(context);
+  }
 
   ReadResult read(Batch<SystemSample>& batch, std::size_t) override {
     if (options_.samples && taken_ >= *options_.samples) return ReadResult::end();

@@ -5,6 +5,7 @@
 #include <random>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 
 namespace weir {
 namespace {
@@ -24,6 +25,7 @@ FakerSchedule::FakerSchedule(const Options& options, const SplitPosition& from, 
       seed_(options.seed),
       position_(from),
       context_(context) {
+  use_monotonic_clock(context);
   const EventTime previous{(position_.offset - interval_ns_) / kScheduleNanosPerMs};
   if (previous > EventTime{context.now().ms} + 5s)
     warn(context.name(), "the source waits, because the wall clock is behind the time of its last record, " + to_text(previous));

@@ -8,6 +8,7 @@
 #include <weir/connectors/json_line_scanner.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/line_parts.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/encoding/text_scan.hpp>
 
 namespace weir {
@@ -34,6 +35,7 @@ TextRows::TextRows(Start start, OperatorContext& context)
       allowed_bytes_(kBytesAtATime),
       arrays_(dynamic_cast<const JsonLineScanner*>(start_.scanner.get())),
       parts_to_skip_(from_.offset > 0 ? static_cast<std::uint64_t>(line_parts_of(start_.from)) : 0) {
+  if (start_.rows_per_second > 0) use_monotonic_clock(context);
   const FilePosition first = before_header_ ? FilePosition{} : from_;
   start_.text->start_at(first);
   await_begin(first);

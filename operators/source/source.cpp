@@ -9,6 +9,7 @@
 #include <weir/dataflow/downstream.hpp>
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/line_parts.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
@@ -44,6 +45,7 @@ ReadSplits::~ReadSplits() = default;
 
 void ReadSplits::open(OperatorContext& context) {
   context_ = &context;
+  if (dynamic_cast<FollowedSplits*>(source_.get()) != nullptr) use_monotonic_clock(context);
   if (control_ != nullptr) demand_.reset();  // during a backfill, the source also feeds the operators of another script
   if (demand_) demand_->reset();
   task_splits_.open(context);

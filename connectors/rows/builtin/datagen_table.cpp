@@ -50,6 +50,7 @@ class DatagenReader final : public AnySplitReader {
         split_(split),
         first_(from.offset),
         made_(from.offset) {
+    use_monotonic_clock(context);
     if (made_ > 0 && position() != from)
       throw PermanentFailure("'rows-per-second' of " + context.name() +
                              " has crossed 1000000, which changes how its rows are divided among splits; set it back or start over");

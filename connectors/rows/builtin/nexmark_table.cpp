@@ -9,6 +9,7 @@
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/generator.hpp>
 #include <weir/connectors/nexmark_generator.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/fixed_splits.hpp>
 #include <weir/tables/read_columns.hpp>
@@ -75,6 +76,7 @@ class EventReader final : public AnySplitReader {
         split_(static_cast<std::int64_t>(split)),
         first_(made),
         made_(made) {
+    use_monotonic_clock(context);
     for (std::size_t kind = 0; kind < kEventKinds; ++kind) kinds_[kind] = copying_of(reading, kind);
   }
 

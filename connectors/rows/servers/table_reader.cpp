@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/tables/table_advice.hpp>
 
 namespace weir::rows {
@@ -13,7 +14,9 @@ enum class PacedBy : std::uint8_t { BatchSize, Position };
 class TableSplitReader final : public AnySplitReader {
  public:
   TableSplitReader(std::unique_ptr<AnySplitReader> reader, double rows_per_second, PacedBy paced_by, OperatorContext& context)
-      : reader_(std::move(reader)), paced_by_(paced_by), rows_per_ms_(rows_per_second / 1000), context_(context), looked_(context.now()) {}
+      : reader_(std::move(reader)), paced_by_(paced_by), rows_per_ms_(rows_per_second / 1000), context_(context), looked_(context.now()) {
+    use_monotonic_clock(context);
+  }
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
     return with_table_advice([&] { return rows_per_ms_ > 0 ? read_paced(batch, max_records) : reader_->read_any(batch, max_records); });

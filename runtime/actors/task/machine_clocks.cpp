@@ -15,7 +15,9 @@ void log_clock_step(Duration step, Duration offset) {
   if (!is_new || length == 0s) return;
   const std::string by = to_text(Duration(length));
   warn("clock", step < 0s
-                    ? "the wall clock was set back by " + by + ", so processing-time windows, timers and state expiry wait that much longer"
+                    ? "the wall clock was set back by " + by +
+                          ", so processing-time windows, timers and state expiry wait that much longer; in a "
+                          "custom C++ source, now() is that much ahead until the job restarts"
                     : "the wall clock was set forward by " + by + ", so processing-time windows, timers and state expiry are due early");
 }
 

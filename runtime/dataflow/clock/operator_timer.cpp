@@ -12,10 +12,12 @@ ProcessingTime monotonic_of(ProcessingTime wall, const TaskTime& now) { return w
 }  // namespace
 
 void OperatorTimer::wake_at(ProcessingTime due) {
-  std::optional<ProcessingTime>& requested = is_monotonic_ ? monotonic_due_ : wall_due_;
+  const bool is_monotonic = follows_ != Follows::AllSteps;
+  if (is_monotonic) due = due + -followed_;
+  std::optional<ProcessingTime>& requested = is_monotonic ? monotonic_due_ : wall_due_;
   if (requested && *requested <= due) return;
   requested = due;
-  if (is_monotonic_) return environment_.wake_at(due);
+  if (is_monotonic) return environment_.wake_at(due);
   // The operator computed `due` from its last reading, and the clock may have stepped since.
   monotonic_due_ = earliest({monotonic_due_, monotonic_of(due, last_read_)});
   set_alarm(time());
@@ -46,9 +48,10 @@ std::optional<ProcessingTime> OperatorTimer::take_due() {
 }
 
 TaskTime OperatorTimer::time() const {
-  if (clocks_ != nullptr) return last_read_ = clocks_->time();
-  const ProcessingTime now = environment_.now();
-  return last_read_ = {now, now};
+  if (clocks_ != nullptr) last_read_ = clocks_->time();
+  else last_read_.wall = last_read_.monotonic = environment_.now();
+  if (follows_ == Follows::StepsForward) followed_ = std::max(followed_, last_read_.wall - last_read_.monotonic);
+  return last_read_;
 }
 
 /// On the monotonic clock.

@@ -17,7 +17,9 @@ class OperatorTimer {
   explicit OperatorTimer(TaskEnvironment& environment)
       : environment_(environment), clocks_(dynamic_cast<const TaskClocks*>(&environment)) {}
 
-  void use_monotonic_clock() { is_monotonic_ = true; }
+  /// now() keeps the steps forward that it has followed so far, so a source may switch while it runs.
+  void use_monotonic_clock() { follows_ = Follows::NoSteps; }
+  void ignore_steps_back() { follows_ = Follows::StepsForward; }
   ProcessingTime now() const { return own(time()); }
   ProcessingTime wall_time() const { return time().wall; }
 
@@ -31,15 +33,18 @@ class OperatorTimer {
   std::optional<ProcessingTime> take_due();
 
  private:
+  enum class Follows : std::uint8_t { AllSteps, StepsForward, NoSteps };
+
   TaskTime time() const;
-  ProcessingTime own(const TaskTime& now) const { return is_monotonic_ ? now.monotonic : now.wall; }
+  ProcessingTime own(const TaskTime& now) const { return follows_ == Follows::AllSteps ? now.wall : now.monotonic + followed_; }
   bool has_request() const { return monotonic_due_ || wall_due_; }
   ProcessingTime deadline(const TaskTime& now) const;
   void set_alarm(const TaskTime& now);
 
   TaskEnvironment& environment_;
   const TaskClocks* clocks_;  // null if the environment has only one clock
-  bool is_monotonic_ = clocks_ == nullptr;
+  Follows follows_ = clocks_ != nullptr ? Follows::AllSteps : Follows::NoSteps;
+  mutable Duration followed_{0};  // the most that the wall clock has been ahead of the monotonic clock, under StepsForward
   mutable TaskTime last_read_;
   std::optional<ProcessingTime> monotonic_due_;
   std::optional<ProcessingTime> wall_due_;

@@ -257,7 +257,7 @@ void Task::limit_source(std::optional<double> rate) {
   if (source_ == nullptr) return;
   if (!rate) limit_.reset();
   else if (limit_) limit_->set_rate(*rate);
-  else limit_.emplace(*rate, environment_.now());
+  else limit_.emplace(*rate, contexts_[0]->now());
   source_waits_ = false;
 }
 
@@ -285,7 +285,7 @@ bool Task::step_source() {
   // A pause takes effect at the end of a transaction, so that all rows before it are published.
   const bool is_limited =
       limit_ && (limit_->next() || !transactions_ || transactions_->source_consistency() != SourceConsistency::InsideTransaction);
-  if (is_limited) records = limit_->allowed(records, environment_.now());
+  if (is_limited) records = limit_->allowed(records, contexts_[0]->now());
   awaits_server_ = false;
   if (records == 0) {
     source_waits_ = true;

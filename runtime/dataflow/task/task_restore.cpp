@@ -28,7 +28,7 @@ void Task::make_contexts() {
     disk_.add(contexts_.back()->state());
     snapshotter_.add(contexts_.back()->state());
   }
-  if (source_ != nullptr) contexts_.front()->use_monotonic_clock();
+  if (source_ != nullptr) contexts_.front()->timer_.ignore_steps_back();
   meta_ = &contexts_.front()->state().list<TaskMeta>(kTaskTable, ChunkKind::Union);
   feeds_watermarks_.resize(nodes_.size());
   std::vector<bool> limited(nodes_.size());

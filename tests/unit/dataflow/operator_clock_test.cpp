@@ -90,6 +90,7 @@ WakeSeconds wakes_after_step(TenSecondSleeper::Mode mode, Duration step, Duratio
 
 struct SecondlyPolls {
   WakeSeconds wall_times;
+  WakeSeconds own_times;
   std::size_t max_records = 0;
 };
 
@@ -99,7 +100,11 @@ struct SecondlySource final : SourceOperator {
   void open(OperatorContext& opened) override { context = &opened; }
   Poll poll(std::size_t max_records) override {
     polls.max_records = max_records;
-    for (; due <= context->now(); due = due + 1s) polls.wall_times.push_back(wall_time(*context).ms / 1000);
+    if (due <= context->now()) {
+      due = context->now() + 1s;
+      polls.own_times.push_back(context->now().ms / 1000);
+      polls.wall_times.push_back(wall_time(*context).ms / 1000);
+    }
     return {Poll::State::Wait, due};
   }
 
@@ -110,14 +115,17 @@ struct SecondlySource final : SourceOperator {
 
 }  // namespace
 
-TEST_CASE("a source keeps its pace when the wall clock steps, and can still read the wall clock") {
+TEST_CASE("a source keeps its pace after a step back, and its clock is never behind the wall clock") {
   SecondlyPolls polls;
   SteppedTask task(std::make_unique<SecondlySource>(polls), 0);
   task.step(-600s);
   task.run_for(2s);
-  task.step(1600s);
+  task.step(100s);
+  task.run_for(1s);
+  task.step(1500s);
   task.run_for(2s);
-  CHECK(polls.wall_times == WakeSeconds{0, -599, -598, 1003, 1004});
+  CHECK(polls.wall_times == WakeSeconds{0, -599, -598, -497, 1004, 1005});
+  CHECK(polls.own_times == WakeSeconds{0, 1, 2, 3, 1004, 1005});
 }
 
 TEST_CASE("the polls of an idle source stay small") {
