@@ -106,7 +106,9 @@ void NodeMembers::on_connected(const message::Connected& connected) {
   const std::string address = peers_.on_connected(connected);
   if (connected.peer) return introduce(connected.peer, address);
   protocol_.on_call_failed(address, connected.refused ? CallFailure::Refused : CallFailure::Other);
-  if (!silent_.insert(address).second) return;
+  const auto [logged, is_first] = silent_.try_emplace(address);
+  if (!connected.refused && logged->second.insert(connected.error).second) options_.services->log(Level::Warning, connected.error);
+  if (!is_first) return;
   options_.services->log(
       Level::Warning,
       "no node answers at " + address +
@@ -280,7 +282,7 @@ void NodeMembers::report(std::vector<MembershipEvent> events) {
       options_.services->log(Level::Info, named(up->node.node) + " is up");
     } else if (const auto* left = std::get_if<membership::NodeLeft>(&event)) {
       options_.services->log(Level::Info, named(left->node) + " has left");
-      silent_.insert(left->node.address);  // it is still called, but its silence needs no warning
+      silent_.try_emplace(left->node.address);  // it is still called, but its silence needs no warning
     }
   }
   std::vector<ClusterMember> members;

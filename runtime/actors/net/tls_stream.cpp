@@ -32,7 +32,7 @@ class TlsStream final : public PeerStream {
     switch (SSL_get_error(ssl_, done)) {
       case SSL_ERROR_WANT_READ: return Greeting::WaitsToRead;
       case SSL_ERROR_WANT_WRITE: return Greeting::WaitsToWrite;
-      case SSL_ERROR_SSL: return Error{tls_failure()};
+      case SSL_ERROR_SSL: return Error{tls_failure() + certificate_problem()};
       default: return Error{"it closed the connection"};
     }
   }
@@ -61,6 +61,12 @@ class TlsStream final : public PeerStream {
   std::size_t held() const override { return static_cast<std::size_t>(SSL_pending(ssl_)); }
 
  private:
+  /// Why the peer's certificate was rejected, if it was.
+  std::string certificate_problem() const {
+    const long result = SSL_get_verify_result(ssl_);
+    return result == X509_V_OK ? "" : std::string(": ") + X509_verify_cert_error_string(result);
+  }
+
   /// 0 when it only has to wait. That is only right when this thread's errors, also those of other connections, were cleared before.
   std::optional<std::size_t> failed(int result) const {
     const int error = SSL_get_error(ssl_, result);
