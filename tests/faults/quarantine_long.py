@@ -129,6 +129,13 @@ class QuarantineTest(hosts.HostsTest):
         self.assertIn(third, self.hosts_of(other))
         self.assert_counted(job)
 
+    def test_a_node_that_cannot_start_the_worker_is_avoided(self):
+        bundles = self.start_nodes(3)[2].data / "bundles"
+        subprocess.run(["mount", "-o", "bind,ro", bundles, bundles], check=True)
+        job = self.submit_counter()
+        self.await_diagnosis(job, "'n3' is quarantined", "does not start")
+        self.assert_counted(job)
+
     def test_an_error_on_all_nodes_fails_the_job_and_quarantines_none(self):
         self.start_nodes(3)
         out = self.folder / "out"

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/coordination/fault_findings.hpp>
+#include <weir/coordination/worker_errors.hpp>
 #include <weir/wire/legacy_errors.hpp>
 
 namespace weir {
@@ -52,7 +54,7 @@ void FaultResponse::observe(const JobEffect& effect) {
   } else if (std::holds_alternative<effect::Go>(effect)) {
     wants_checkpoint_ = recent_.has_faults();  // the sinks have waited long enough
   } else if (std::holds_alternative<effect::Complete>(effect)) {
-    file_errors_.on_checkpoint(job_.now());
+    local_errors_.on_checkpoint(job_.now());
     blocked_.on_checkpoint();
     waited_.clear();
   }
@@ -102,7 +104,7 @@ void FaultResponse::explain_restart(ClusterNodeId node, const std::string& why) 
 
 bool FaultResponse::has_room_without(std::set<ClusterNodeId> nodes) const {
   for (const NodeFault& fault : quarantine().faults(job_.id)) {
-    if (fault.kind == NodeFault::Kind::Mount || fault.kind == NodeFault::Kind::Stall) nodes.insert(fault.node);
+    if (fault.prevents_tasks()) nodes.insert(fault.node);
   }
   const JobPlan plan = change_.plan();
   std::uint64_t room = 0;
@@ -113,17 +115,31 @@ bool FaultResponse::has_room_without(std::set<ClusterNodeId> nodes) const {
   return room >= (can_shrink ? 1 : plan.slots());
 }
 
-bool FaultResponse::retries_elsewhere(ClusterNodeId node, const TaskFailure& failure) {
-  if (node == 0 || !has_attempt() || !failure.details->error_number || failure.details->path.empty()) return false;
-  const bool recurs = file_errors_.add(node, job_.now());
-  if (!recurs && failure.remedy == TaskFailure::Remedy::Restart && job_.runs()) return false;  // an ordinary restart may suffice
-  if (!has_room_without(file_errors_.nodes()) || !file_errors_.spend_retry()) {
-    quarantine().acquit(job_.id, NodeFault::Kind::Mount, job_.now());
-    if (job_.environment.nodes_up().size() > 1) job_.environment.inform(job_.id, "a file error occurred on " + job_.node_named(node));
+/// Code that cannot be loaded points to the node only if it has run before.
+bool FaultResponse::is_failed_start(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) const {
+  for (const ErrorCode code : {error_codes::kLeaseExpired, error_codes::kWorkerKilled, error_codes::kOutOfMemory}) {
+    if (failure.details.is(code)) return false;
+  }
+  if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning || !job_.workers.on(node)->address.empty()) return false;
+  return by == ClusterChange::FailedBy::Environment || job_.record().newest_checkpoint() != 0;
+}
+
+bool FaultResponse::retries_elsewhere(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) {
+  if (node == 0 || !has_attempt()) return false;
+  const bool is_of_file = failure.details->error_number && !failure.details->path.empty();
+  if (!is_of_file && !is_failed_start(node, by, failure)) return false;
+  const NodeFault::Kind kind = is_of_file ? NodeFault::Kind::Mount : NodeFault::Kind::Start;
+  const bool may_pass =
+      is_of_file ? failure.remedy == TaskFailure::Remedy::Restart && job_.runs() : by != ClusterChange::FailedBy::PermanentError;
+  if (!local_errors_.add(node, job_.now()) && may_pass) return false;  // an ordinary restart may suffice
+  if (!has_room_without(local_errors_.nodes()) || !local_errors_.spend_retry()) {
+    quarantine().acquit(job_.id, kind, job_.now());
+    if (is_of_file && job_.environment.nodes_up().size() > 1)
+      job_.environment.inform(job_.id, "a file error occurred on " + job_.node_named(node));
     return false;
   }
-  for (const ClusterNodeId failed : file_errors_.nodes())
-    quarantine().add({NodeFault::Kind::Mount, failed, 0, job_.id, {failure.message, failure.details}}, job_.now());
+  for (const ClusterNodeId failed : local_errors_.nodes())
+    quarantine().add({kind, failed, 0, job_.id, {failure.message, failure.details}}, job_.now());
   job_.supervisor.lost({"", "", "on " + job_.node_named(node) + ", " + describe(failure), TaskFailure::Remedy::Restart, failure.details},
                        job_.now());
   return true;

@@ -28,7 +28,7 @@ class FaultResponse {
   /// Shows the reason for a restart in the diagnosis, until shortly after the job runs again.
   void explain_restart(ClusterNodeId node, const std::string& why);
   /// Returns true if the failure is blamed on the node, and the job restarts on other nodes.
-  bool retries_elsewhere(ClusterNodeId node, const TaskFailure& failure);
+  bool retries_elsewhere(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure);
 
   /// Returns the reason if the attempt must end, because a disk blocks one of its workers. Call it after each event.
   std::optional<TaskFailure> pursue();
@@ -39,6 +39,7 @@ class FaultResponse {
   bool has_attempt() const { return job_.supervisor.phase() <= JobSupervisor::Phase::Running; }
   bool is_affected_by(const NodeFault& fault) const;
   bool has_room_without(std::set<ClusterNodeId> nodes) const;
+  bool is_failed_start(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) const;
   bool waits_for(ClusterNodeId node) const;
   std::optional<ClusterNodeId> blocked_node();
   void find_silent_worker();
@@ -49,7 +50,7 @@ class FaultResponse {
   const PartLayout& layout_;
   CopyRepair& copies_;
   BrokenLinks links_;
-  FileErrors file_errors_;
+  LocalErrors local_errors_;
   BlockedTasks blocked_;
   std::map<ClusterNodeId, ProcessingTime> heard_;  // the last metrics of each worker
   std::map<ClusterNodeId, Duration> waited_;       // for workers on hung disks, since the job's last progress

@@ -162,7 +162,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     job_.on_worker_gone(from, m);
     if (!m.expected) faults_.on_worker_lost(from);
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
-    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, wire::received_failure(m));
+    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, wire::received_failure(m), m.expected ? 0 : from);
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
@@ -203,7 +203,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 void JobRun::failed(FailedBy by, const TaskFailure& failure, ClusterNodeId node) {
   if (take_over_) return take_over_->give_up(describe(failure), failure.details);
   change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
-  if (change_.absorbs(by, failure) || faults_.retries_elsewhere(node, failure)) return;
+  if (change_.absorbs(by, failure) || faults_.retries_elsewhere(node, by, failure)) return;
   switch (by) {
     case FailedBy::Crash:
     case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());

@@ -28,6 +28,8 @@ FaultWords words_of_fault(const NodeFault& fault, const ClusterState& state) {
       return {"writes to its disk fail", "writes to its disk failed", check_disk};
     case Store: return {"its disk cannot store the job's checkpoints", "its disk could not store the job's checkpoints", check_disk};
     case Mount: return {"it cannot access the job's files", "it could not access the job's files", check_mount};
+    case Start:
+      return {"the job's worker does not start there", "the job's worker did not start", "Check that node's installation and its log."};
     case Stall: return {"a disk blocks the job's worker", "a disk blocked the job's worker", check_mount};
     case Link: break;
   }

@@ -20,18 +20,18 @@ std::vector<BrokenLinks::Link> BrokenLinks::conclude(ProcessingTime now) {
   return {failed.begin(), failed.end()};
 }
 
-bool FileErrors::add(ClusterNodeId node, ProcessingTime now) {
+bool LocalErrors::add(ClusterNodeId node, ProcessingTime now) {
   last_ = now;
   return !nodes_.insert(node).second;
 }
 
-bool FileErrors::spend_retry() {
+bool LocalErrors::spend_retry() {
   constexpr std::uint32_t kRetries = 3;
   return ++retries_ <= kRetries;
 }
 
 /// While only one node has errors, the job may be placed there and leave it any number of times.
-void FileErrors::on_checkpoint(ProcessingTime now) {
+void LocalErrors::on_checkpoint(ProcessingTime now) {
   constexpr Duration kRemembered{600'000};  // an error may come late in each attempt
   if (now - last_ > kRemembered) nodes_.clear();
   if (nodes_.size() <= 1) retries_ = 0;

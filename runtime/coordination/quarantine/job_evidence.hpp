@@ -31,8 +31,8 @@ class BrokenLinks {
   std::map<Link, ProcessingTime> earlier_;
 };
 
-/// A file error is blamed on the nodes where it occurs, until so many attempts have failed that the job must be the cause.
-class FileErrors {
+/// A file error or a failed start is blamed on its node, until so many attempts have failed that the job must be the cause.
+class LocalErrors {
  public:
   /// Records an error, and returns true if the node has had one before.
   bool add(ClusterNodeId node, ProcessingTime now);

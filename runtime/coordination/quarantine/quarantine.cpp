@@ -176,7 +176,7 @@ std::vector<Quarantine::Nodes> Quarantine::exclusions(JobId job) const {
   Nodes mounts;
   for (const NodeFault& fault : faults(job)) {
     if (fault.is_of_disk()) disks.insert(fault.node);
-    if (fault.kind == Mount || fault.kind == Stall) mounts.insert(fault.node);
+    if (fault.prevents_tasks()) mounts.insert(fault.node);
     if (fault.kind != Link) continue;
     ends.insert(fault.node);
     other_ends.insert(fault.peer);

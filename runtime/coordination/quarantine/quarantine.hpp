@@ -23,8 +23,9 @@ struct NodeFault {
     SlowDisk,
     FailingDisk,
     Link,   // between two daemons, or between two workers of a job
-    Store,  // this and the next two always concern one job: its checkpoint parts cannot be stored,
+    Store,  // this and the next three always concern one job: its checkpoint parts cannot be stored,
     Mount,  // its files cannot be accessed,
+    Start,  // its worker does not start,
     Stall,  // or its worker is blocked by a disk
   };
   using Key = std::tuple<JobId, Kind, ClusterNodeId, ClusterNodeId>;
@@ -37,6 +38,7 @@ struct NodeFault {
   bool is_present = true;  // false while the probes succeed and the hold time runs
 
   bool is_of_disk() const { return kind <= Kind::FailingDisk; }
+  bool prevents_tasks() const { return kind >= Kind::Mount; }
   /// Identifies the fault, even if a disk's symptom or a link's quarantined end changes.
   Key key() const;
 };
