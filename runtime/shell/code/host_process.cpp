@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/result.hpp>
 #include <weir/shell/limited_process.hpp>
 
@@ -42,7 +43,9 @@ HostProcess::HostProcess(Command command) {
   const int error = ::posix_spawnp(&process_, words[0], &actions, &attributes, words.data(), environ);
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) throw PermanentFailure(command.advice + ". " + command.words[0] + ": " + std::strerror(error));
+  if (error != 0)
+    throw PermanentFailure(command.advice + ". " + command.words[0] + ": " + std::strerror(error),
+                           system_error_details(error, command.words[0]));
 }
 
 HostProcess::~HostProcess() {
