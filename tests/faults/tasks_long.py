@@ -1,5 +1,6 @@
 """Tasks on a node whose wall clock steps, and tasks with a slow function in a live change."""
 
+import signal
 import unittest
 
 import hosts
@@ -83,6 +84,16 @@ class ClockSteps(hosts.HostsTest):
         self.feed(job)
         self.step(job, 7200, "forward by 2h")
         self.wait_until(is_counted, "all windows")
+
+    def test_the_diagnosis_forgets_events_from_the_future(self):
+        job = self.submit_counter(parallelism=1)
+        self.await_progress(job)
+        for _ in range(2):
+            self.host.signal(signal.SIGKILL, self.host.workers())
+            self.await_progress(job)
+        self.wait_until(lambda: "restarted" in str(self.job(job)["health"]), "the diagnosis of the restarts")
+        self.step(job, -3600, "back by 1h")
+        self.wait_until(lambda: "restarted" not in str(self.job(job)["health"]), "a new diagnosis")
 
 
 class SlowFunctions(hosts.HostsTest):

@@ -15,6 +15,7 @@ namespace diagnosis {
 namespace {
 
 constexpr std::int64_t kLongPauseMs = 4000;  // between two observations; the leader itself was stalled
+constexpr std::int64_t kLeaderSkewMs = 10'000;  // times that are ahead of the clock by less do little harm
 constexpr std::size_t kMostUnsentSteps = 12;
 constexpr std::size_t kMostEventCharacters = 1000;
 
@@ -39,6 +40,29 @@ api::HealthInfo status_health(const JobObservation& job) {
 }  // namespace diagnosis
 
 struct JobMonitor::Parts {
+  /// The clock may have been set back, or be behind that of the previous leader. Events from the future would count as recent and mask new
+  /// ones, so they are dropped, and the diagnosis starts anew.
+  void forget_future(std::int64_t now_ms) {
+    const std::int64_t limit_ms = now_ms + diagnosis::kLeaderSkewMs;
+    const bool was_set_back = std::max(observed_ms, step_ms) > limit_ms;
+    if (!was_set_back && (history.events().empty() || history.events().back().at_ms <= limit_ms)) return;
+    JobHistory past;
+    for (HistoryStep& step : history.steps()) {
+      step.events.clear();
+      if (step.at_ms <= now_ms) past.add(step);
+    }
+    for (const api::EventInfo& event : history.events()) {
+      if (event.at_ms <= now_ms) past.add(event);
+    }
+    history = std::move(past);
+    std::erase_if(unsent_events, [&](const api::EventInfo& event) { return event.at_ms > now_ms; });
+    if (!was_set_back) return;
+    step_ms = 0;
+    verdict = {};
+    running_ms.reset();
+    behind_ms.reset();
+  }
+
   /// Discards the collected metrics when their counters restart.
   void notice_changes(const JobObservation& job, bool runs) {
     const bool new_plan = job.shape != nullptr && shape != *job.shape;
@@ -141,6 +165,7 @@ JobMonitor::~JobMonitor() = default;
 void JobMonitor::observe(const JobObservation& job) {
   Parts& parts = *parts_;
   const bool runs = job.status == "running" && job.shape != nullptr;
+  parts.forget_future(job.now_ms);
   parts.notice_changes(job, runs);
   parts.checkpoint_wait = diagnosis::checkpoint_wait(job);
   parts.on_disk.clear();

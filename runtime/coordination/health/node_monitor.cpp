@@ -46,10 +46,11 @@ void NodeMonitor::observe(std::int64_t now_ms, const std::string& node, const Ma
   kept.load = load;
   kept.heard_ms = now_ms;
   kept.missed_ms.reset();
+  kept.store_failed_ms = std::min(kept.store_failed_ms, now_ms);  // the clock may have been set back
   if (was_freed || now_ms - kept.store_failed_ms > kStoreFailsForMs) kept.store_failure = {};
   if (load.disk_free_bytes) kept.disk_free.add(now_ms, static_cast<double>(*load.disk_free_bytes));
   const auto since = [&](bool holds, std::optional<std::int64_t> before) {
-    return holds ? std::optional(before.value_or(now_ms)) : std::nullopt;
+    return holds ? std::optional(std::min(before.value_or(now_ms), now_ms)) : std::nullopt;
   };
   kept.disk_since_ms =
       since(has_full_disk(load) || !kept.store_failure.message.empty() || disk_lasts_s(load, kept.disk_free), kept.disk_since_ms);
@@ -60,7 +61,7 @@ void NodeMonitor::observe(std::int64_t now_ms, const std::string& node, const Ma
 
 void NodeMonitor::miss(std::int64_t now_ms, const std::string& node) {
   Node& kept = nodes_[node];
-  if (!kept.missed_ms) kept.missed_ms = kept.heard_ms.value_or(now_ms);
+  kept.missed_ms = std::min(kept.missed_ms.value_or(kept.heard_ms.value_or(now_ms)), now_ms);
 }
 
 void NodeMonitor::store_failed(std::int64_t now_ms, const std::string& node, const std::string& why, const SharedErrorDetails& details) {
