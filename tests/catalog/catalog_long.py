@@ -25,6 +25,17 @@ class Failures(CatalogTest):
         if workers := [pid for pid in children if "--job" in read(Path(f"/proc/{pid}/cmdline"))]:
             os.kill(int(self.chance.choice(workers)), signal.SIGKILL)
 
+    def test_a_full_catalog_does_not_prevent_a_failover(self):
+        self.start_voters()
+        created = 0
+        for size in (60_000, 4000, 200, 1):
+            while "error" not in self.attempt(f"CREATE SECRET s{created} AS '{'x' * size}'"):
+                created += 1
+        self.refused("CREATE SECRET another AS 'x'", "would exceed 8 MiB")
+        self.kill(self.nodes[2])
+        self.wait_until(lambda: " away " in self.weir("nodes", status=None), "the verdict")
+        self.sql("DROP SECRET s0")
+
     def test_the_catalog_survives_snapshots_and_the_loss_of_any_nodes(self):
         self.start_voters()
         self.kill(self.nodes[2])

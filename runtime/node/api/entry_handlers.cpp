@@ -26,6 +26,15 @@ std::string obstacle_to_protocol(const ClusterControl& control, std::uint32_t pr
   return "the release of node '" + away.begin()->second.name + "' is unknown, since it is down; start it, or remove it from the cluster";
 }
 
+/// The leader's verdicts on nodes are entries too, so a catalog at its limit would prevent every failover. Deletions are always allowed.
+Result<void> leaves_room_for_verdicts(StoredEntries entries, std::vector<EntryChange> changes) {
+  constexpr std::size_t kReservedBytes = 64 << 10;  // several hundred verdicts
+  const bool only_deletes = std::ranges::none_of(changes, [](const EntryChange& change) { return change.value.has_value(); });
+  if (only_deletes || !entries.meets_expectations(changes)) return {};
+  changes.push_back({kClusterEntries, "reserved", std::string(kReservedBytes, ' ')});
+  return entries.apply(changes);
+}
+
 void answer_with_entries(const AdminCall& call, const ClusterControl& control) {
   call.answer(http::kOk, std::string(as_text(wire::encode(control.state().entries()))));
 }
@@ -60,6 +69,8 @@ void handlers::change_entries(const LeaderCall& asked) {
   const auto change = std::get<command::ChangeEntries>(wire::decode_command(as_span(asked.call->body)).or_throw());
   if (const std::string why = obstacle_to_protocol(asked.control, kProtocolOfEntries); !why.empty())
     return refuse_call(asked.call, http::kConflict, kEntriesNeedUpgrade + why);
+  if (const auto room = leaves_room_for_verdicts(asked.control.state().entries(), change.changes); !room)
+    return refuse_call(asked.call, http::kConflict, room.error());
   propose_entry_changes(asked, change);
 }
 
