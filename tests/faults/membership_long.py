@@ -39,6 +39,7 @@ class Membership(hosts.HostsTest):
         job, leader, _ = self.start_job_on_three_nodes()
         self.network.isolate(leader.number)
         self.check_job_leaves(job, leader)
+        self.assertIn("its lease expired", leader.log.read_text())
 
     def test_a_job_leaves_a_follower_that_does_not_hear_the_leader(self):
         job, leader, follower = self.start_job_on_three_nodes()

@@ -10,6 +10,7 @@
 
 #include <weir/base/address.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/coordination/worker_errors.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -218,6 +219,8 @@ std::vector<message::Packet> NodeWorkers::on_ended(const WorkerEnd& end) {
   for (const auto& [attempt, was_told] : expected) forget({end.job, attempt});
   if (expected.empty()) expected[end.attempt] = false;  // it could not be started
   start_those_due();
+  if (end.details.is(error_codes::kLeaseExpired))  // no leader may hear of it
+    services_.log(NodeServices::Level::Warning, "the worker of job " + std::to_string(end.job) + " was killed because " + end.how);
   const EventTime at{SystemClock().now().ms / kSecond * kSecond};
   std::vector<message::Packet> packets;
   for (const auto& [attempt, was_told] : expected) {
