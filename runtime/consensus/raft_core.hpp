@@ -17,9 +17,11 @@
 #include <weir/consensus/stored_log.hpp>
 #include <weir/consensus/voter.hpp>
 
+// NOLINTBEGIN(readability-identifier-naming): libraft's names
 struct raft;
 struct raft_event;
 struct raft_update;
+// NOLINTEND(readability-identifier-naming)
 
 namespace weir {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 // The header checks its own layout with expressions that are not valid C++.
-#define static_assert(...)
+#define static_assert(...)  // NOLINT(readability-identifier-naming)
 extern "C" {
 #include <raft.h>
 }

@@ -31,7 +31,8 @@ class StoreDeadlines {
     std::map<ClusterNodeId, Duration> overdue;
     for (const ClusterNodeId node : awaited) {
       Duration& deadline = deadlines_.try_emplace(node, kFirstDeadline).first->second;
-      if ((waited_[node] += kTick) < deadline) continue;
+      waited_[node] += kTick;
+      if (waited_[node] < deadline) continue;
       overdue[node] = deadline;
       deadline *= 2;
       waited_.erase(node);
