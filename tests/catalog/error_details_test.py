@@ -17,8 +17,8 @@ class Details(CatalogTest):
         super().setUp()
         self.start_cluster()
 
-    def failed_job(self, script):
-        job = self.submit("admin", script)
+    def failed_job(self, script, **request):
+        job = self.api("admin", "POST", "jobs", {"bundle": self.pack("admin", script), "name": "of_admin", **request})["id"]
         self.await_job(job, "failed")
         self.wait_until(lambda: self.api("admin", "GET", f"jobs/{job}")["health"]["level"] == "failed", "the diagnosis")
         return self.api("admin", "GET", f"jobs/{job}")
@@ -81,11 +81,11 @@ class Details(CatalogTest):
 
     def test_a_file_that_cannot_grow_is_a_full_disk(self):
         resource.prlimit(self.nodes[0].pid, resource.RLIMIT_FSIZE, (16 << 20, 16 << 20))  # its workers inherit the limit
-        job = self.failed_job(f"""
+        script = f"""
             CREATE TABLE numbers (n INT) WITH ('connector' = 'datagen', 'number-of-rows' = '200');
             CREATE TABLE files (s STRING) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/out', 'format' = 'csv');
-            SET 'execution.checkpointing.interval' = '1 h';
-            INSERT INTO files SELECT REPEAT('x', 100000) FROM numbers""")
+            INSERT INTO files SELECT REPEAT('x', 100000) FROM numbers"""
+        job = self.failed_job(script, checkpoint_interval_ms=3_600_000)  # a checkpoint would begin a new file
         self.assertEqual((job["health"]["cause"], job["details"]["code"]), ("full_disk", "disk_full"))
         self.assertTrue(job["details"]["path"].startswith(f"{self.folder}/out/"))
         self.assertEqual(job["details"]["error_number"], errno.EFBIG)
