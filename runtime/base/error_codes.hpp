@@ -10,8 +10,8 @@ namespace weir::error_codes {
 inline constexpr ErrorCode kDiskFull{"disk_full"};    // path: what could not be written, if known
 inline constexpr ErrorCode kStoreFull{"store_full"};  // a checkpoint store has reached its size limit; path: its file
 inline constexpr ErrorCode kOutOfMemory{"out_of_memory"};
-inline constexpr ErrorCode kHang{"hang"};         // a call of the job's code has exceeded the hang timeout
-inline constexpr ErrorCode kNoSlots{"no_slots"};  // subject: the shortage in words
+inline constexpr ErrorCode kHang{"hang"};                           // a call of the job's code has exceeded the hang timeout
+inline constexpr ErrorCode kNoSlots{"no_slots"};                    // subject: the shortage in words
 inline constexpr ErrorCode kPartsUnavailable{"parts_unavailable"};  // of a checkpoint; subject: a node that is needed, if any
 
 inline constexpr ErrorCode kViewUnavailable{"view_unavailable"};  // a view cannot be read now, but probably soon

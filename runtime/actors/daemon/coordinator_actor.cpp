@@ -342,10 +342,10 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   bool ends_soon_ = false;                 // this node
   std::uint64_t term_ = 0;                 // in which this node last led
   const ProcessingTime began_ = now();
-  std::optional<JobLeader> leading_;  // while this node leads
+  std::optional<JobLeader> leading_;       // while this node leads
   std::unique_ptr<ClusterBackup> backup_;  // likewise
   const BackupCipher cipher_{options_.backup.key};
-  VoteKeeper votes_{options_.votes};  // of this time of leading
+  VoteKeeper votes_{options_.votes};    // of this time of leading
   std::map<JobId, LiveJob> last_seen_;  // of jobs that have ended
   std::uint64_t last_proposal_ = 0;
   std::map<std::uint64_t, Done> proposed_;

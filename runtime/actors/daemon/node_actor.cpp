@@ -322,9 +322,8 @@ class Node {
         .disk = options_.disk,
         .peers = &peers_,
         .there = [this](BundleFetches::Start start) { workers_.start(start.job, start.attempt, std::move(start.worker)); },
-        .nowhere = [this](const BundleFetches::Start& start, const std::string& why) {
-          on_worker_ended({{.job = start.job, .attempt = start.attempt, .how = why}});
-        },
+        .nowhere = [this](const BundleFetches::Start& start,
+                          const std::string& why) { on_worker_ended({{.job = start.job, .attempt = start.attempt, .how = why}}); },
     };
   }
 
@@ -389,7 +388,7 @@ class Node {
   CodeCopies code_{bundles_, *options_.entries};
   LogRelay logs_;
   ViewRelay views_;
-  std::map<std::string, std::string> names_;     // of nodes that the cluster knows, by address
+  std::map<std::string, std::string> names_;  // of nodes that the cluster knows, by address
   AdminRelay asked_;
   std::shared_ptr<std::promise<void>> drained_;  // while it drains
   bool may_leave_ = false;                       // the leader said so

@@ -10,8 +10,8 @@
 
 #include <weir/base/address.hpp>
 #include <weir/base/clock.hpp>
-#include <weir/coordination/worker_errors.hpp>
 #include <weir/base/text.hpp>
+#include <weir/coordination/worker_errors.hpp>
 
 namespace weir {
 namespace {

@@ -85,7 +85,7 @@ class NodeMembers {
   Founders founders_;
   message::Leads log_says_{0, "", 0, false};
   bool leaving_ = false;
-  ProcessingTime probe_until_;    // calls are repeated at every tick until then, to learn soon whether a lost peer has exited
+  ProcessingTime probe_until_;  // calls are repeated at every tick until then, to learn soon whether a lost peer has exited
   std::map<std::string, std::set<std::string>> silent_;  // addresses at which no node answers, with the errors that were logged
   std::string last_refusal_;
 };

@@ -102,7 +102,7 @@ class Store {
   struct Storing {
     caf::actor asker;
     std::uint64_t attempt = 0;
-    std::uint64_t request = 0;  // the asker's number
+    std::uint64_t request = 0;        // the asker's number
     std::set<ClusterNodeId> waiting;  // nodes, this one among them
   };
   struct Copying {
@@ -400,15 +400,13 @@ class Store {
     });
   }
 
-  static Result<Manifest> decode(const std::string& manifest) {
-    return decode_manifest(as_span(manifest));
-  }
+  static Result<Manifest> decode(const std::string& manifest) { return decode_manifest(as_span(manifest)); }
 
   caf::event_based_actor* self_;
   StoreActorOptions options_;
-  std::shared_ptr<JobPartStore> parts_;     // used by the disk's thread alone
-  std::uint64_t attempt_ = 0;               // parts of older ones are refused
-  std::uint64_t last_number_ = 0;           // of requests to other nodes
+  std::shared_ptr<JobPartStore> parts_;  // used by the disk's thread alone
+  std::uint64_t attempt_ = 0;            // parts of older ones are refused
+  std::uint64_t last_number_ = 0;        // of requests to other nodes
   std::map<std::uint64_t, Storing> storing_;
   PartReads reads_{
       options_.node,

@@ -46,7 +46,7 @@ struct StoreActorOptions {
   SerialThread* disk = nullptr;  // outlives the actor
   std::shared_ptr<const NodeActors> others;
   SerialThread* savepoints = nullptr;  // where they are written, since parts would wait for a large one; outlives the actor; null: disk
-  std::function<StorageLocation(JobId)> remote_folder = {};  // of a job's uploaded checkpoints; empty if it has none
+  std::function<StorageLocation(JobId)> remote_folder = {};                   // of a job's uploaded checkpoints; empty if it has none
   std::shared_ptr<DiskActivity> activity = std::make_shared<DiskActivity>();  // shared with the node's probe and its other stores
 };
 

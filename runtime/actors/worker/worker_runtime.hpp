@@ -25,7 +25,7 @@ struct WorkerRuntimeOptions {
   /// Loads the job's code and plans it.
   std::function<Result<std::shared_ptr<const Plan>>(const wire::Assign&)> load;
   JsonOfBatch json = nullptr;
-  std::function<std::string(const wire::Assign&)> series = {};  // as WorkerOptions has it
+  std::function<std::string(const wire::Assign&)> series = {};      // as WorkerOptions has it
   std::function<void(WorkerExit)> expect_exit = [](WorkerExit) {};  // likewise
 };
 

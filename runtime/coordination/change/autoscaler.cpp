@@ -35,8 +35,8 @@ const ShapeOperator& head_of(const Autoscaler::Look& look, std::uint32_t vertex)
 
 /// The bin of key groups that gets most of a vertex's records.
 struct HottestBin {
-  double share = 0;  // 0: not known
-  std::string name;  // its key, if one stands out
+  double share = 0;          // 0: not known
+  std::string name;          // its key, if one stands out
   bool is_reliable = false;  // the share is based on enough records to decide against more tasks
 };
 

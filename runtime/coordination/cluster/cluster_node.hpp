@@ -38,7 +38,7 @@ struct NodeAnnouncement {
   std::string version;            // of Weir
   std::uint64_t voter = 0;        // its id in the replicated log; 0: it takes no part in it
   Protocols protocols = {};
-  std::string zone = {};  // its failure domain; empty if it has no label
+  std::string zone = {};      // its failure domain; empty if it has no label
   std::int64_t lease_ms = 0;  // the length of its lease; 0: its release has no leases
 
   friend bool operator==(const NodeAnnouncement&, const NodeAnnouncement&) = default;

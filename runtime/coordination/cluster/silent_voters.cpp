@@ -4,7 +4,8 @@
 
 namespace weir {
 
-std::string silent_voters(const std::map<VoterId, std::string>& voters, const std::set<VoterId>& heard, const std::map<std::string, std::string>& names) {
+std::string silent_voters(const std::map<VoterId, std::string>& voters, const std::set<VoterId>& heard,
+                          const std::map<std::string, std::string>& names) {
   std::string silent;
   for (const auto& [voter, address] : voters) {
     if (!heard.contains(voter)) silent += (silent.empty() ? "" : ", ") + name_at(address, names);

@@ -14,7 +14,7 @@ namespace weir {
 namespace diagnosis {
 namespace {
 
-constexpr std::int64_t kLongPauseMs = 4000;  // between two observations; the leader itself was stalled
+constexpr std::int64_t kLongPauseMs = 4000;     // between two observations; the leader itself was stalled
 constexpr std::int64_t kLeaderSkewMs = 10'000;  // times that are ahead of the clock by less do little harm
 constexpr std::size_t kMostUnsentSteps = 12;
 constexpr std::size_t kMostEventCharacters = 1000;

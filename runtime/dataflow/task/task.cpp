@@ -11,7 +11,7 @@
 namespace weir {
 namespace {
 
-constexpr std::int64_t kLongestRunNs = 2'000'000;  // then barriers and credits that arrived meanwhile are looked at
+constexpr std::int64_t kLongestRunNs = 2'000'000;         // then barriers and credits that arrived meanwhile are looked at
 constexpr std::int64_t kLongestUnflushedNs = 50'000'000;  // well below the time in flight, and few small batches a second
 constexpr std::int64_t kLongWorkNs = 50'000'000;          // that a switch should not have to wait for
 
@@ -46,10 +46,9 @@ void Task::connect_outputs(std::vector<TaskOutput> outputs) {
     CreditOptions credit = sending;
     if (output.kind == InputChannel::Kind::Feedback) credit.window = kUnlimitedWindow;
     if (output.kind == InputChannel::Kind::Feedback && options_.isolating) credit.batch_records = 1;  // nobody grants a size
-    edges_.push_back(std::make_unique<OutputEdge>(std::move(output.partitioner), output.channels, credit,
-                                                  [this, index](std::uint32_t channel, Element element) {
-                                                    environment_.send(index, channel, std::move(element));
-                                                  }));
+    edges_.push_back(std::make_unique<OutputEdge>(
+        std::move(output.partitioner), output.channels, credit,
+        [this, index](std::uint32_t channel, Element element) { environment_.send(index, channel, std::move(element)); }));
   }
 }
 

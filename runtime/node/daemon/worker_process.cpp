@@ -69,7 +69,7 @@ void on_crash(int signal) {
 void catch_crashes() {
   std::array<void*, 1> first{};
   ::backtrace(first.data(), first.size());  // loads what it needs, which must not happen in the handler
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = on_crash;
   action.sa_flags = SA_RESETHAND | SA_NODEFER | SA_ONSTACK;
   for (const int signal : {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL}) ::sigaction(signal, &action, nullptr);

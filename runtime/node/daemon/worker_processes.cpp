@@ -37,7 +37,7 @@ namespace {
 
 constexpr Duration kExitWithin{4000};  // after SIGKILL
 constexpr int kWatchEveryMs = 1000;
-constexpr int kPiecesAtOnce = 16;            // of a worker's output
+constexpr int kPiecesAtOnce = 16;  // of a worker's output
 
 /// For execve(). The result points into `words`.
 std::vector<char*> exec_list(const std::vector<std::string>& words) {
@@ -106,7 +106,7 @@ class WorkerProcesses::Thread {
     JobId job = 0;
     std::uint64_t attempt = 0;
     pid_t process = -1;
-    Descriptor end;     // readable once the process has ended
+    Descriptor end;  // readable once the process has ended
     Descriptor output;
     GroupKillPipe children;
     WorkerOutput lines;
@@ -299,10 +299,10 @@ class WorkerProcesses::Thread {
   SharedLease::Deadline deadline_;
   std::vector<std::weak_ptr<SharedLease>> leases_;
   std::vector<std::function<void()>> tasks_;
-  bool stopping_ = false;  // of the thread
-  std::list<Running> running_;  // of the thread
-  int niceness_ = 0;            // of the thread
-  OomKills oom_kills_;          // of the thread
+  bool stopping_ = false;        // of the thread
+  std::list<Running> running_;   // of the thread
+  int niceness_ = 0;             // of the thread
+  OomKills oom_kills_;           // of the thread
   std::vector<pid_t> unreaped_;  // of the thread
   std::thread thread_;
 };

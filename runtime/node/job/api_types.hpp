@@ -48,10 +48,10 @@ struct NodeInfo {
   std::uint32_t slots = 0;       // 0 while it is away
   std::uint32_t slots_used = 0;  // by jobs that have not ended
   std::string version;           // of Weir; empty while it is away
-  std::optional<MachineInfo> machine = {};  // absent while it does not answer
-  std::optional<HealthInfo> problem = {};   // absent: it has none
-  std::optional<bool> votes = {};           // absent: the leader is of an earlier release
-  std::optional<std::string> zone = {};     // absent without a label, and while it is away
+  std::optional<MachineInfo> machine = {};     // absent while it does not answer
+  std::optional<HealthInfo> problem = {};      // absent: it has none
+  std::optional<bool> votes = {};              // absent: the leader is of an earlier release
+  std::optional<std::string> zone = {};        // absent without a label, and while it is away
   std::optional<std::string> quarantine = {};  // why all jobs avoid it; absent: they do not
 };
 WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem, votes, zone,

@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
-constexpr std::chrono::seconds kHealthAge{1};  // the response is cached, because the route needs no token
+constexpr std::chrono::seconds kHealthAge{1};        // the response is cached, because the route needs no token
 constexpr std::int64_t kMetricsLeaderWaitMs = 1000;  // bridges a handover
 constexpr std::int64_t kHungLogSyncMs = 10'000;      // slower than any working disk
 constexpr std::int64_t kBlockedNodeMs = 60'000;      // far longer than any pause of an overloaded machine
