@@ -15,14 +15,14 @@ namespace weir {
 class StartThrottle {
  public:
   /// A start that takes longer may be stuck, and no longer delays others.
-  static constexpr Duration kPatience{3000};
+  static constexpr Duration kStartTimeout{3000};
 
   explicit StartThrottle(std::size_t cores) : limit_(std::clamp<std::size_t>(cores, 2, 16)) {}
 
   /// Returns how many more workers may start. `loading` has the start times of those that have not yet loaded their jobs.
   std::size_t room(std::span<const ProcessingTime> loading, std::optional<ProcessingTime> lease, ProcessingTime now) const {
     if (lease && *lease <= now) return 0;  // they would be killed immediately
-    const auto recent = std::ranges::count_if(loading, [&](ProcessingTime started) { return now - started < kPatience; });
+    const auto recent = std::ranges::count_if(loading, [&](ProcessingTime started) { return now - started < kStartTimeout; });
     return limit_ - std::min(limit_, static_cast<std::size_t>(recent));
   }
 

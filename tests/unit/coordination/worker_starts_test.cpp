@@ -11,7 +11,7 @@ TEST_CASE("workers start a few at a time, and a stuck start stops delaying other
   const std::vector<ProcessingTime> loading{{0}, {1000}};
   CHECK(throttle.room({}, {}, {1000}) == 2);
   CHECK(throttle.room(loading, {}, {1000}) == 0);
-  CHECK(throttle.room(loading, {}, loading[0] + StartThrottle::kPatience) == 1);
+  CHECK(throttle.room(loading, {}, loading[0] + StartThrottle::kStartTimeout) == 1);
 }
 
 TEST_CASE("no worker starts on an expired lease") {
