@@ -10,6 +10,7 @@
 #include <weir/kafka/direct_producer.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
+#include <weir/kafka/ordered_replay.hpp>
 #include <weir/kafka/prefetch_ahead.hpp>
 #include <weir/kafka/producer_fence.hpp>
 #include <weir/kafka/topic_rules.hpp>
@@ -26,7 +27,6 @@ constexpr std::size_t kBatchOverhead = 128;            // bytes that a batch of 
 // For fenced sinks.
 constexpr Duration kTransactionPace{20};              // between small transactions, each of which costs the brokers several writes
 constexpr std::size_t kSmallParcelBytes = 256 << 10;  // larger ones are not paced
-constexpr Duration kRestoredLaneTimeout{60'000};      // a task that had to do without transactions never writes the lane's marker
 
 class TopicPublisher final : public Publisher {
  public:
@@ -79,7 +79,7 @@ class TopicPublisher final : public Publisher {
   bool has_reached(const std::string& lane, std::uint64_t number) override {
     if (!has_markers()) return true;
     // Without redistribution, the lane has none of this task's keys, and may belong to a task that still runs and writes no markers.
-    if (fence_ && (!context_.is_redistributed || Clock::now() > connected_ + kRestoredLaneTimeout)) return true;
+    if (fence_ && (!context_.is_redistributed || Clock::now() > connected_ + kafka::kRestoredLaneTimeout)) return true;
     std::uint64_t& known = markers_.numbers[lane];
     if (known < number) known = std::max(known, read_markers(writing_, {lane}, context_.stop).numbers[lane]);
     return known >= number;
@@ -330,7 +330,7 @@ std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const P
   plain.markers.clear();
   plain.fencing = nullptr;
   // This one comes first, so that an outage or a missing topic is not mistaken for a cluster without transactions.
-  auto unfenced = std::make_unique<TopicPublisher>(std::move(plain), context);
+  auto unfenced = kafka::with_ordered_replay(std::make_unique<TopicPublisher>(std::move(plain), context), writing, context);
   if (!context.generation.is_known()) return unfenced;
   try {
     return std::make_unique<TopicPublisher>(writing, context);
