@@ -6,6 +6,8 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/lane_progress.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir {
 
@@ -14,6 +16,7 @@ Outbox::Outbox(OutboxOptions options, OperatorContext& context)
       sink_(context.name()),
       group_(CommitGroup::of(context)),
       thread_(group_->thread()),
+      progress_(context.task_services().job().lane_progress(sink_)),
       shared_(group_->shared()),
       published_(options_.published) {
   for (SharedRows& staged : std::exchange(options_.restored, {})) {
@@ -22,10 +25,17 @@ Outbox::Outbox(OutboxOptions options, OperatorContext& context)
     const bool kept = staged->place.lane != options_.lane;
     push({std::move(staged), checkpoint, kept});
   }
+  if (progress_ != nullptr) announce_lanes();
   group_->join(*this);
 }
 
 Outbox::~Outbox() { group_->stop(); }
+
+void Outbox::announce_lanes() {
+  for (const LanePlace& end : options_.others) progress_->add_restored(end.lane);
+  for (const Entry& entry : entries_) progress_->add_restored(entry.staged->place.lane);
+  for (const std::string& lane : lanes()) progress_->set_published(lane, 0);
+}
 
 void Outbox::push(Entry entry) {
   bytes_ += entry.staged->rows.size();
@@ -146,6 +156,7 @@ bool Outbox::replace_by_spilled(std::span<const SharedRows> pieces) {
 }
 
 void Outbox::remove_published(const LaneRange& range, std::vector<RefusedRow> refused) {
+  if (progress_ != nullptr) progress_->set_published(range.lane, range.number);
   // Kept rows are the oldest. Rows that wait for no checkpoint are in none.
   if (const Entry& first = entries_.front(); !refused.empty() && !first.kept)
     noted_.push_back({range, first.checkpoint == 0 ? std::optional<CheckpointId>(0) : std::nullopt});

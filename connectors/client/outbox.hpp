@@ -17,6 +17,8 @@
 
 namespace weir {
 
+class LaneProgress;
+
 /// A place in a lane; see publisher.hpp.
 struct LanePlace {
   std::string lane;
@@ -119,6 +121,7 @@ class Outbox {
     std::optional<CheckpointId> needless_from;  // the first checkpoint without its rows
   };
 
+  void announce_lanes();
   std::vector<std::string> lanes() const;
   std::vector<SharedRows> rows_to_spill() const;
   /// Returns true if the rows before these were not spilled.
@@ -137,6 +140,7 @@ class Outbox {
   const std::string sink_;
   const std::shared_ptr<CommitGroup> group_;  // owned with the group's other outboxes
   ServerThread& thread_;
+  LaneProgress* const progress_;  // may be null
 
   // Guarded by the thread's lock.
   CommitGroup::Shared& shared_;

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <iterator>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/connectors/refusals.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/lane_progress.hpp>
 
 namespace weir {
 namespace {
@@ -46,8 +48,26 @@ bool ParcelWriter::await_older_lanes() {
     while (is_older(end) && !publisher_->has_reached(end.lane, end.number)) {
       if (!thread_.stop().sleep(kLookAgain)) return false;
     }
+    if (is_older(end) && !await_answer(end)) return false;
   }
   std::erase_if(options_.others, is_older);
+  return true;
+}
+
+/// Waits for the lane's task, since the server may keep no markers. One question covers all lanes, because it is sent to all tasks.
+bool ParcelWriter::await_answer(const LanePlace& end) {
+  constexpr Duration kPollInterval{5};
+  constexpr Duration kLongestInterval{2000};
+  LaneProgress* const progress = outbox_.progress_;
+  while (progress != nullptr && !progress->has_reached(end.lane, end.number)) {
+    if (steady_now() >= next_question_) {
+      for (const LanePlace& other : options_.others) progress->ask(other.lane, other.number);
+      thread_.wake();
+      next_question_ = steady_now() + question_interval_;
+      question_interval_ = std::min(2 * question_interval_, kLongestInterval);
+    }
+    if (!thread_.stop().sleep(kPollInterval)) return false;
+  }
   return true;
 }
 

@@ -39,6 +39,7 @@ class ParcelWriter {
     std::vector<RefusedRow> refused = {};
   };
 
+  bool await_answer(const LanePlace& end);
   Pieces next_parcel(Pieces pieces) const;
   std::optional<std::string> rows_of(Pieces pieces) const;
   Written write_parcel(Pieces pieces);
@@ -50,6 +51,8 @@ class ParcelWriter {
   ServerThread& thread_;
   const std::unique_ptr<Publisher> publisher_;
   DatabaseSession* const session_;  // null if each parcel is a transaction
+  ProcessingTime next_question_;
+  Duration question_interval_{100};
 
   // Of the current transaction.
   std::vector<SharedRows> due_;

@@ -62,7 +62,8 @@ class Publisher {
   virtual std::vector<Refusal> take_refusals() { return {}; }
 
   /// Whether the marker of a lane that another task publishes has reached `number`. Newer rows wait for that, so that the rows of a key
-  /// stay in order when the key moves to another task.
+  /// stay in order when the key moves to another task. They also wait for that task's own report (lane_progress.hpp), so a server
+  /// without markers needs no override.
   virtual bool has_reached(const std::string& /*lane*/, std::uint64_t /*number*/) { return true; }
 
   /// The server as messages name it, for the figures: "PostgreSQL at db:5432".
@@ -85,7 +86,6 @@ struct PublisherContext {
   JobGeneration generation = {};
   std::uint32_t task = 0;
   std::uint32_t parallelism = 1;
-  bool is_redistributed = false;  // the restored rows were staged by other tasks, so their keys may now belong to any task
 };
 
 /// Connects and checks that the table or topic exists. Should give up within eight seconds.

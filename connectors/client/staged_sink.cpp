@@ -54,7 +54,6 @@ class StagedTable final : public Table {
     });
     return std::exchange(restored_, {});
   }
-  bool is_redistributed() const { return is_redistributed_; }
   /// The content of the next snapshot. Its last `held` pieces wait for a later checkpoint.
   void set(std::vector<SharedRows> staged, std::size_t held) {
     first_held_ = staged.size() - held;
@@ -89,7 +88,6 @@ class StagedTable final : public Table {
   void restore(const StateChunk& chunk) override {
     ListState<StagedRows> all(kRowsTable, ChunkKind::Union, task_, parallelism_);
     all.restore(chunk);
-    is_redistributed_ = is_redistributed_ || chunk.kind != ChunkKind::Own;
     for (StagedRows& staged : all.items) {
       if (chunk.kind == ChunkKind::Own || hash_bytes(staged.place.lane) % parallelism_ == task_)
         restored_.push_back(std::make_shared<const StagedRows>(std::move(staged)));
@@ -105,7 +103,6 @@ class StagedTable final : public Table {
   std::size_t first_held_ = 0;
   std::size_t bytes_ = 0;
   bool written_ = true;
-  bool is_redistributed_ = false;
 };
 
 std::vector<LanePlace> lane_ends(const std::vector<SharedRows>& staged) {
@@ -132,13 +129,12 @@ ConnectPublisher reporting_constraints(const ConnectPublisher& connect, Operator
 }
 
 /// Adds what only the task's thread can find out to the publisher's context.
-ConnectPublisher describing_task(const ConnectPublisher& connect, const OperatorContext& context, const StagedTable& table) {
-  return [connect, generation = job_generation(context), task = context.task(), parallelism = context.parallelism(),
-          is_redistributed = table.is_redistributed()](PublisherContext connecting) {
+ConnectPublisher describing_task(const ConnectPublisher& connect, const OperatorContext& context) {
+  return [connect, generation = job_generation(context), task = context.task(),
+          parallelism = context.parallelism()](PublisherContext connecting) {
     connecting.generation = generation;
     connecting.task = task;
     connecting.parallelism = parallelism;
-    connecting.is_redistributed = is_redistributed;
     return connect(connecting);
   };
 }
@@ -221,7 +217,7 @@ void StagedSink::open(OperatorContext& context) {
   LanePlace own{random_lane(), 0, 0};
   for (const LanePlace& end : ends) own.generation = std::max(own.generation, end.generation + 1);
 
-  const ConnectPublisher connect = describing_task(reporting_constraints(options_.connect, context), context, table);
+  const ConnectPublisher connect = describing_task(reporting_constraints(options_.connect, context), context);
   OutboxOptions outbox{connect, options_.parcel_bytes, own.lane, table.take_restored(), ends};
   for (const LanePlace& held : lane_ends(outbox.restored))
     std::erase_if(outbox.others, [&](const LanePlace& end) { return end.lane == held.lane; });

@@ -7,6 +7,7 @@
 namespace weir {
 
 class IngestTarget;
+class LaneProgress;
 struct ChangeReport;
 struct FencingToken;
 
@@ -16,6 +17,8 @@ class JobServices {
 
   /// See late_publishing.hpp.
   virtual void still_publishing() {}
+  /// See lane_progress.hpp. The result lives as long as the task. Null if tasks cannot reach each other.
+  virtual LaneProgress* lane_progress(const std::string& /*sink*/) { return nullptr; }
   /// Whether all tasks had finished when the job's last checkpoint was triggered; see job_completion.hpp.
   virtual bool has_job_finished() const { return true; }
 

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include <weir/base/mapped.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/kafka/library.hpp>
-#include <weir/kafka/message_producer.hpp>
 #include <weir/kafka/new_topic.hpp>
 #include <weir/kafka/topic_rules.hpp>
 
@@ -154,15 +152,6 @@ Markers read_markers(const KafkaWriting& writing, const std::vector<std::string>
   });
   while (reached < needed) reached = committed.read_on(lanes, stop, take);
   return markers;
-}
-
-void write_markers(KafkaWriting writing, const std::vector<MarkerEntry>& entries, const PublisherContext& context) {
-  constexpr std::size_t kMarkerBatchBytes = 16 << 10;        // far below any limit that is in use
-  writing.cluster.settings["enable.idempotence"] = "false";  // duplicates do no harm, and librdkafka is slow to get a producer ID
-  writing.cluster.settings.erase("enable.gapless.guarantee");
-  const auto messages =
-      mapped(entries, [](const MarkerEntry& entry) { return StagedKafkaMessage{.key = entry.key, .value = entry.value, .partition = 0}; });
-  MessageProducer(writing, {"", kMarkerBatchBytes}, context).send_markers(messages);
 }
 
 std::set<std::string> read_marker_keys(const KafkaWriting& writing, const std::string& scope, const StopSignal& stop) {

@@ -38,9 +38,6 @@ void require_marker_topic(KafkaClient& client, const KafkaWriting& writing, cons
 /// Has all that was committed for these lanes before the call.
 Markers read_markers(const KafkaWriting& writing, const std::vector<std::string>& lanes, const StopSignal& stop);
 
-/// Writes outside of a transaction.
-void write_markers(KafkaWriting writing, const std::vector<MarkerEntry>& entries, const PublisherContext& context);
-
 /// The keys "scope/..." that were written outside of transactions and have not been deleted. Open transactions do not delay it.
 std::set<std::string> read_marker_keys(const KafkaWriting& writing, const std::string& scope, const StopSignal& stop);
 

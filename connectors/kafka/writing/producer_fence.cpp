@@ -4,6 +4,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/kafka/marker_topic.hpp>
+#include <weir/kafka/message_producer.hpp>
 
 namespace weir::kafka {
 
@@ -50,8 +51,14 @@ void ProducerFence::revoke(const std::vector<Claim>& claims, const TakeId& take)
 }
 
 void ProducerFence::write(const std::vector<Claim>& claims, std::optional<std::string_view> value) const {
-  const auto entry_of = [&](const Claim& claim) { return MarkerEntry{scope_ + "/" + claim.member(), std::optional<std::string>(value)}; };
-  write_markers(writing_, mapped(claims, entry_of), context_);
+  constexpr std::size_t kClaimBatchBytes = 16 << 10;  // far below any limit that is in use
+  KafkaWriting plain = writing_;
+  plain.cluster.settings["enable.idempotence"] = "false";  // duplicates do no harm, and librdkafka is slow to get a producer ID
+  plain.cluster.settings.erase("enable.gapless.guarantee");
+  const auto keys = mapped(claims, [&](const Claim& claim) { return scope_ + "/" + claim.member(); });
+  const auto messages =
+      mapped(keys, [&](const std::string& key) { return StagedKafkaMessage{.key = key, .value = value, .partition = 0}; });
+  MessageProducer(plain, {"", kClaimBatchBytes}, context_).send_markers(messages);
 }
 
 }  // namespace weir::kafka

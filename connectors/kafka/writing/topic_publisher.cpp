@@ -10,7 +10,6 @@
 #include <weir/kafka/direct_producer.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
-#include <weir/kafka/ordered_replay.hpp>
 #include <weir/kafka/prefetch_ahead.hpp>
 #include <weir/kafka/producer_fence.hpp>
 #include <weir/kafka/topic_rules.hpp>
@@ -77,9 +76,7 @@ class TopicPublisher final : public Publisher {
   std::string peer() const override { return "Kafka at " + writing_.cluster.brokers; }
 
   bool has_reached(const std::string& lane, std::uint64_t number) override {
-    if (!has_markers()) return true;
-    // Without redistribution, the lane has none of this task's keys, and may belong to a task that still runs and writes no markers.
-    if (fence_ && (!context_.is_redistributed || Clock::now() > connected_ + kafka::kRestoredLaneTimeout)) return true;
+    if (!has_markers() || fence_) return true;  // a fenced task does not mark its own lane
     std::uint64_t& known = markers_.numbers[lane];
     if (known < number) known = std::max(known, read_markers(writing_, {lane}, context_.stop).numbers[lane]);
     return known >= number;
@@ -311,7 +308,6 @@ class TopicPublisher final : public Publisher {
   KafkaClient client_;        // for questions about topics
   DeferredHeads heads_;
   std::optional<kafka::ProducerFence> fence_;
-  const Clock::time_point connected_ = Clock::now();
   std::map<std::string, TopicRules, std::less<>> rules_;
   std::size_t batch_bytes_ = kDefaultBatchBytes;
   std::map<std::string, MessageProducer> producers_;     // by producer_name()
@@ -330,7 +326,7 @@ std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const P
   plain.markers.clear();
   plain.fencing = nullptr;
   // This one comes first, so that an outage or a missing topic is not mistaken for a cluster without transactions.
-  auto unfenced = kafka::with_ordered_replay(std::make_unique<TopicPublisher>(std::move(plain), context), writing, context);
+  auto unfenced = std::make_unique<TopicPublisher>(std::move(plain), context);
   if (!context.generation.is_known()) return unfenced;
   try {
     return std::make_unique<TopicPublisher>(writing, context);

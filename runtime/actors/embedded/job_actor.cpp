@@ -148,6 +148,9 @@ class Job final : private ChangeEnvironment {
   void on_checkpoint_wanted(const message::CheckpointWanted& wanted) {
     if (sent_by(wanted.task) && change_.stage() == ChangeDriver::Stage::Idle) supervisor_.checkpoint(steady_now());
   }
+  void on_lanes(const message::Lanes& lanes) {
+    if (sent_by(lanes.task)) attempt_->tell_all(lanes);
+  }
   void on_completed(const message::Completed& completed) {
     if (!sent_by(completed.task)) return;
     if (options_.job.temporary_checkpoints && published_.add(completed) && tasks_can_acknowledge()) announce_upload();
@@ -586,7 +589,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
                           &Job::on_views_read, &Job::on_quit, &Job::on_take_savepoint, &Job::on_savepoint_written, &Job::on_replan,
                           &Job::on_piece, &Job::on_preloaded, &Job::on_retired, &Job::on_steer, &Job::on_withdraw,
                           &Job::on_checkpoint_wanted, &Job::on_follow, &Job::on_tap, &Job::on_seen, &Job::on_follow_reports,
-                          &Job::on_change_report, &Job::on_uploader);
+                          &Job::on_change_report, &Job::on_uploader, &Job::on_lanes);
 }
 
 }  // namespace weir

@@ -9,6 +9,7 @@
 #include <weir/wire/change_reported.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/lane_messages.hpp>
 #include <weir/wire/legacy_errors.hpp>
 #include <weir/wire/stored_parts.hpp>
 #include <weir/wire/view_messages.hpp>
@@ -182,6 +183,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     if (change_.allows_checkpoints()) supervisor.checkpoint(now);
   });
   message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) { supervisor.published(known(m.task), m.checkpoint, now); });
+  message::on<LaneNotice>(packet, [&](const LaneNotice& notice) { job_.tell_workers(wire::LanesRelayed{notice}); });
   message::on<wire::TaskStored>(packet, [&](const wire::TaskStored& m) {
     layout_.on_stored(from, m);
     supervisor.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now);

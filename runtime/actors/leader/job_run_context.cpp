@@ -4,6 +4,7 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/version.hpp>
+#include <weir/coordination/protocol.hpp>
 #include <weir/wire/legacy_state.hpp>
 
 namespace weir {
@@ -95,6 +96,7 @@ std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWo
       hash_bytes(record().spec.name + " " + record().token + " " + std::to_string(id) + " " + std::to_string(record().submitted_ms) + " " +
                  std::to_string(backup::restore_epoch(environment.state().entries())));
   deploy.generation = generation;
+  deploy.relays_lanes = environment.all_speak(kProtocolOfLanes);
   if (state) deploy.manifest = as_text(encode(*state));
   if (deploy.manifest.empty()) deploy.savepoint = record().spec.from_savepoint;
   std::map<ClusterNodeId, wire::Deploy> all;

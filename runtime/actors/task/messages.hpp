@@ -21,6 +21,7 @@
 #include <weir/coordination/restart_policy.hpp>
 #include <weir/dataflow/change_report.hpp>
 #include <weir/dataflow/fencing_token.hpp>
+#include <weir/dataflow/lane_progress.hpp>
 #include <weir/dataflow/row_watch.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/state/manifest.hpp>
@@ -138,7 +139,12 @@ struct Finished {
   std::uint32_t task;
 };
 struct CheckpointWanted {
-  std::uint32_t task;
+  std::uint32_t task = 0;
+};
+/// From a task to its job, which relays it to all tasks.
+struct Lanes {
+  std::uint32_t task = 0;
+  std::shared_ptr<const LaneNotice> notice;  // owned by all receivers
 };
 struct Completed {
   std::uint32_t task;
@@ -261,6 +267,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::TooLate)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Failed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Finished)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::CheckpointWanted)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Lanes)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::ChangeReport)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Completed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Begin)

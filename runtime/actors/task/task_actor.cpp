@@ -229,9 +229,17 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
 
   void wake() {
     with_task([&](Task& task) {
+      for (auto& [sink, lanes] : lanes_) send_notice(lanes);
       task.on_wake();
       while (!publishing_.empty() && publish(task, publishing_.front())) publishing_.erase(publishing_.begin());
     });
+  }
+
+  void receive(const LaneNotice& notice) {
+    const auto lanes = lanes_.find(notice.sink);
+    if (lanes == lanes_.end() || failed_) return;
+    lanes->second.receive(notice, now());
+    send_notice(lanes->second);
   }
 
   void go() {
@@ -333,6 +341,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   bool has_job_finished() const override { return has_job_finished_; }
   FencingToken fencing_token() const override { return token_; }
   void still_publishing() override { still_publishing_ = true; }
+  LaneProgress* lane_progress(const std::string& sink) override { return &lanes_.try_emplace(sink, sink, options_.attempt).first->second; }
   CheckpointId acknowledgeable(CheckpointId complete) override {
     acknowledges_ = true;
     return std::min({complete, durable_, all_flushed_});
@@ -377,6 +386,11 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     task.on_complete(checkpoint);
     if (!still_publishing_) completed(checkpoint);
     return !still_publishing_;
+  }
+
+  void send_notice(LaneProgress& lanes) {
+    LaneNotice notice = lanes.take_notice(now());
+    if (!notice.empty()) self_->send(options_.job, message::Lanes{options_.number, std::make_shared<const LaneNotice>(std::move(notice))});
   }
 
   void make_successor(TaskChunks lists) {
@@ -465,6 +479,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   std::shared_ptr<const Plan> made_by_ = options_.plan;  // operators may refer to their factories
   std::string operators_;  // of the task
   std::shared_ptr<const std::vector<message::TaskPeer>> peers_;
+  std::map<std::string, LaneProgress> lanes_;  // by sink; outlives the threads of the task's sinks
   std::unique_ptr<Task> task_;
   bool running_ = false;    // told to go
   bool failed_ = false;     // nothing touches the task any more
@@ -511,6 +526,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Uploaded& uploaded) { shell->on_durable(uploaded.checkpoint); },
       [shell](const message::Fence& fence) { shell->fence(fence.token); },
       [shell](const message::Published& published) { shell->published(published); },
+      [shell](const message::Lanes& lanes) { shell->receive(*lanes.notice); },
       [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },
       [shell](message::Setup& setup) { shell->setup(setup); },

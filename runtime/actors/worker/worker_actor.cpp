@@ -36,6 +36,7 @@
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_epoch.hpp>
 #include <weir/wire/job_shape_codec.hpp>
+#include <weir/wire/lane_messages.hpp>
 #include <weir/wire/legacy_state.hpp>
 #include <weir/wire/list_messages.hpp>
 
@@ -123,6 +124,7 @@ class Worker {
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
     message::on<wire::JobEpoch>(packet, [&](const auto& m) { attempt_->tell_all(message::Fence{{m.job, m.epoch, generation()}}); });
     message::on<wire::Uploaded>(packet, [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
+    message::on<wire::LanesRelayed>(packet, [&](const auto& m) { relay_to_tasks(m.notice); });
     message::on<wire::ReportWorker>(packet, [&](const auto& m) { on_report(m); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
@@ -181,6 +183,11 @@ class Worker {
     tell_node(wire::TaskFinished{finished.task});
   }
   void on_checkpoint_wanted(const message::CheckpointWanted&) { tell_node(wire::CheckpointWanted{}); }
+  /// If the question cannot be relayed, the task must not wait for an answer.
+  void on_lanes(const message::Lanes& lanes) {
+    if (deploy_ && deploy_->relays_lanes) tell_node(*lanes.notice);
+    else relay_to_tasks({.sink = lanes.notice->sink, .published = lanes.notice->wanted});
+  }
   void on_change_report(const ChangeReport& report) { tell_node(wire::ChangeReported{report.what, report.token}); }
   /// A job that has ended is known by what its tasks had done when they published for the last time.
   void on_completed(const message::Completed& completed) {
@@ -341,6 +348,10 @@ class Worker {
     spawn_tasks();
     links_.open(deploy, attempt_->tasks());
     self_->delayed_send(self_, kFiguresEvery, ReportFigures{});  // also while it follows: a leader that does not need it ends it
+  }
+
+  void relay_to_tasks(const LaneNotice& notice) {
+    if (attempt_) attempt_->tell_all(message::Lanes{.notice = std::make_shared<const LaneNotice>(notice)});
   }
 
   JobGeneration generation() const { return deploy_ ? JobGeneration{deploy_->job_hash, deploy_->generation} : JobGeneration(); }
@@ -607,7 +618,7 @@ caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options) 
   return guarded_handlers(worker, &Worker::on_packet, &Worker::on_connected, &Worker::on_ready, &Worker::on_failed, &Worker::on_finished,
                           &Worker::on_completed, &Worker::on_too_late, &Worker::on_preloaded, &Worker::on_keep, &Worker::on_retired,
                           &Worker::on_seen, &Worker::on_views_read, &Worker::on_link_lost, &Worker::on_linked, &Worker::on_report_link,
-                          &Worker::on_checkpoint_wanted, &Worker::on_change_report)
+                          &Worker::on_checkpoint_wanted, &Worker::on_change_report, &Worker::on_lanes)
       .or_else([worker](ReportFigures) { worker->on_figures(); });
 }
 

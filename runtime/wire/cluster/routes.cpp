@@ -8,6 +8,7 @@
 #include <weir/wire/copy_messages.hpp>
 #include <weir/wire/history_messages.hpp>
 #include <weir/wire/job_epoch.hpp>
+#include <weir/wire/lane_messages.hpp>
 #include <weir/wire/list_messages.hpp>
 #include <weir/wire/machine_figures.hpp>
 #include <weir/wire/packet_piece.hpp>
@@ -25,13 +26,13 @@ bool is_one_of(std::string_view kind) {
 
 bool is_for_worker(std::string_view kind) {
   return is_one_of<Deploy, Open, Steer, Go, Trigger, TriggerWithLists, CutComplete, Complete, GiveUp, Follow, Release, Retire, JobEpoch,
-                   Uploaded>(kind);
+                   Uploaded, LanesRelayed>(kind);
 }
 
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ListsCopied, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished,
                    WorkerFailed, WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported,
-                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport>(kind);
+                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport, LaneNotice>(kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }

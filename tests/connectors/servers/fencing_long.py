@@ -89,27 +89,49 @@ class Kafka(OldAttemptTest):
     def test_without_fencing_delayed_messages_overwrite_newer_ones(self):
         self.assertIn("version2", self.values_after_delay("unfenced", ", 'sink.fencing' = 'false'"))
 
-    def test_restored_messages_precede_newer_ones_without_transactions(self):
+    def check_order_after(self, topic, options, rescale):
         """The broker is frozen, so the last checkpoint has many unsent messages. Their last keys change again after the rescale."""
-        topic = "replayed"
-        self.submit_to(self.broker.sink(topic), "--parallelism", "1")
+        self.submit_to(self.broker.sink(topic) + options, "--parallelism", "1")
         self.advance(1, lambda: self.broker.last_values(topic))
         self.broker.process.send_signal(signal.SIGSTOP)
         self.addCleanup(self.broker.process.send_signal, signal.SIGCONT)
         self.keys = range(100_000)
         self.add_version(2)
         self.wait_until(lambda: self.job("latest")["records_written"] >= 100_000, "the unsent messages")
-        seen = set()
-        self.wait_until(lambda: seen.add(self.job("latest").get("newest_checkpoint", {}).get("id")) or len(seen) > 2, "a checkpoint")
-        self.weir("cancel", "latest", "--wait")
-        self.weir("savepoint", "latest", str(self.folder / "saved"), "--wait")
-        self.broker.process.send_signal(signal.SIGCONT)
+        self.await_checkpoints()
         self.keys = range(99_900, 100_000)
-        self.add_version(3)
-        self.start("sql", "latest.sql", "--parallelism", "4", "--from-savepoint", "saved", "--state-dir", "state")
+        rescale()
+        self.broker.process.send_signal(signal.SIGCONT)
         last = {f"{key},version{version}" for key in self.keys for version in (2, 3)}
         self.wait_until(lambda: last <= set(self.broker.read(topic)), "both versions")
         self.assertEqual(self.broker.last_values(topic).count("version3"), len(self.keys))
+
+    def await_checkpoints(self):
+        seen = set()
+        self.wait_until(lambda: seen.add(self.job("latest").get("newest_checkpoint", {}).get("id")) or len(seen) > 2, "a checkpoint")
+
+    def resume_standalone(self):
+        self.weir("cancel", "latest", "--wait")
+        self.weir("savepoint", "latest", str(self.folder / "saved"), "--wait")
+        self.add_version(3)
+        self.start("sql", "latest.sql", "--parallelism", "4", "--from-savepoint", "saved", "--state-dir", "state")
+
+    def rescale_and_crash(self):
+        """The restart restores old and new messages at an unchanged parallelism."""
+        self.weir("rescale", "latest", "4")
+        self.add_version(3)
+        self.await_checkpoints()
+        self.kill_workers()
+        self.await_checkpoints()
+
+    def test_restored_messages_precede_newer_ones_outside_a_cluster(self):
+        self.check_order_after("replayed", "", self.resume_standalone)
+
+    def test_restored_messages_precede_newer_ones_with_fencing(self):
+        self.check_order_after("replayed_fenced", "", self.rescale_and_crash)
+
+    def test_restored_messages_precede_newer_ones_without_fencing(self):
+        self.check_order_after("replayed_unfenced", ", 'sink.fencing' = 'false'", self.rescale_and_crash)
 
     def test_a_running_old_attempt_yields(self):
         self.check_that_old_attempt_yields(self.broker.sink("yields"), lambda: self.broker.last_values("yields"))

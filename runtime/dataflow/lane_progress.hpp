@@ -1,0 +1,68 @@
+// A checkpoint can hold rows that a sink has not published yet. After a restore, one task publishes each lane of such rows
+// (connectors/client/publisher.hpp), while their keys may belong to any task. The other tasks must wait for it, or an old row becomes the
+// last one of its key. Not every server can store a marker, so the tasks ask each other:
+//
+//   waiting task ── wanted(lane, number) ──▶ job ──▶ all tasks
+//   lane's task ── published(lane, number) ──▶ job ──▶ all tasks          once it has published the lane up to that number
+//
+// The job only relays. A notice can be lost when the leader changes, so a waiting task repeats its question. A live change can
+// replace the lane's task while the waiting task stays. A later task then answers for the lanes that its checkpoint no longer has.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include <weir/base/time.hpp>
+#include <weir/record/record.hpp>
+
+namespace weir {
+
+struct LaneNotice {
+  std::string sink;
+  std::uint64_t attempt = 0;  // in which the sender was started
+  std::map<std::string, std::uint64_t> wanted = {};
+  std::map<std::string, std::uint64_t> published = {};
+
+  bool empty() const { return wanted.empty() && published.empty(); }
+};
+WEIR_LAZY_RECORD(LaneNotice, sink, attempt, wanted, published);
+
+/// One task's side of the protocol, for one sink. Any thread.
+class LaneProgress {
+ public:
+  static constexpr Duration kAnswerInterval{50};  // all tasks ask at about the same time, and one answer reaches them all
+
+  LaneProgress(std::string sink, std::uint64_t attempt) : unsent_{std::move(sink), attempt} {}
+
+  // For the sink, which wakes its task so that notices are sent.
+  /// Names a lane that has unpublished rows in the restored checkpoint, in any task.
+  void add_restored(const std::string& lane);
+  /// Records the progress of a lane of this task, beginning with 0.
+  void set_published(const std::string& lane, std::uint64_t number);
+  /// Does nothing if the answer has arrived.
+  void ask(const std::string& lane, std::uint64_t number);
+  bool has_reached(const std::string& lane, std::uint64_t number) const;
+
+  // For the task's actor.
+  void receive(const LaneNotice& notice, ProcessingTime now);
+  /// Returns what must be sent to all tasks.
+  LaneNotice take_notice(ProcessingTime now);
+
+ private:
+  struct OwnLane {
+    std::uint64_t published = 0;
+    std::uint64_t wanted = 0;  // 0 if no question is pending
+    ProcessingTime quiet_until = {};
+  };
+
+  mutable std::mutex mutex_;
+  std::map<std::string, OwnLane> own_;
+  std::set<std::string> restored_;
+  std::map<std::string, std::uint64_t> answers_;
+  LaneNotice unsent_;
+};
+
+}  // namespace weir
