@@ -4,8 +4,8 @@
 //   table := (key, (time, number)) -> (record, matched)    numbers tell records of one key and time apart, in order of arrival
 //            groups -> time                                a row for each task: records of these key groups are gone up to there
 //
-// So there are no tombstones. A record changes only in `matched`; what a snapshot in progress needs of it is written before that.
-// One thread.
+// So this table writes no tombstones, but it restores those of a join on disk. A record changes only in `matched`; what a snapshot in
+// progress needs of it is written before that. One thread.
 #pragma once
 
 #include <map>

@@ -28,6 +28,7 @@
 #include <optional>
 #include <set>
 
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/operators/async_options.hpp>
 #include <weir/operators/async_reply.hpp>
 #include <weir/operators/emitter.hpp>
@@ -72,6 +73,7 @@ class AsyncCall final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
+    use_monotonic_clock(context);
     results_.open(context);
     unanswered_.open(context);
     metrics_ = context.metrics();

@@ -1,7 +1,6 @@
 #include <weir/operators/waiting_records.hpp>
 
 #include <weir/base/operator_warning.hpp>
-#include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/state/annotations.hpp>
@@ -34,8 +33,6 @@ bool RecordOwners::owns_next(std::optional<std::uint64_t> split_number) {
 }
 
 void annotate_unknown_keys(OperatorContext& context, const std::string& table) {
-  // Every operator with waiting records calls this when it is opened. It needs a clock only for their timeouts and retries.
-  use_monotonic_clock(context);
   const NodeInput* input = context.task_services().first_input();
   if (input != nullptr && input->inherits_key_order && !input->is_keyed)
     context.state().list<std::string>(annotation_name(kUnknownKeysSubject + table), ChunkKind::Split) = {table};
