@@ -115,11 +115,18 @@ class QuarantineTest(hosts.HostsTest):
         self.await_diagnosis(job, "'n2' stopped responding")
         self.assert_counted(job)
 
-    def test_a_read_only_mount_excludes_its_node_from_one_job(self):
+    def test_a_killed_worker_is_named(self):
+        job = self.start_on_three_nodes()
+        self.hosts[2].signal(signal.SIGKILL, self.hosts[2].workers())
+        self.await_diagnosis(job, "'n2' was killed")
+        self.assert_counted(job)
+
+    def test_a_read_only_mount_excludes_its_node_from_one_job_until_it_is_repaired(self):
         self.start_nodes(2)
-        (self.folder / "out/counter").mkdir(parents=True)
+        for name in ("counter", "repaired"):
+            (self.folder / "out" / name).mkdir(parents=True)
         third = self.add_host("--slots", "4")
-        third.launcher += ["unshare", "--mount", "sh", "-c", 'mount -o bind,ro out/counter out/counter && exec "$@"', "sh"]
+        third.launcher += ["unshare", "--mount", "sh", "-c", 'for path in out/*; do mount -o bind,ro $path $path; done; exec "$@"', "sh"]
         third.start()
         self.await_all_nodes()
         job = self.submit_counter()
@@ -127,6 +134,13 @@ class QuarantineTest(hosts.HostsTest):
         other = self.submit_counter("other")
         self.await_progress(job, other)
         self.assertIn(third, self.hosts_of(other))
+        self.weir("cancel", str(other), "--wait")
+
+        later = self.submit_counter("repaired")
+        self.await_diagnosis(later, f"'n3' is quarantined for job {later}")
+        subprocess.run(["nsenter", "--mount", "--target", str(third.process.pid), "umount", self.folder / "out/repaired"], check=True)
+        self.wait_until(lambda: "quarantined" not in str(self.job(later)["health"]), "the readmission")
+        self.assertIn("'n3' is quarantined", str(self.job(job)["health"]))
         self.assert_counted(job)
 
     def test_a_node_that_cannot_start_the_worker_is_avoided(self):

@@ -10,6 +10,7 @@
 #include <weir/actors/code_copies.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/log_relay.hpp>
+#include <weir/actors/mount_probes.hpp>
 #include <weir/actors/node_bundles.hpp>
 #include <weir/actors/node_members.hpp>
 #include <weir/actors/node_messages.hpp>
@@ -253,6 +254,7 @@ class Node {
     if (packet.kind == name_of<wire::KeepBundle>()) return bundles_.copy(content<wire::KeepBundle>(packet));
     if (packet.kind == name_of<wire::KnownJobs>()) return on_known_jobs(content<wire::KnownJobs>(packet));
     if (packet.kind == name_of<wire::ReportWorker>()) return on_report_worker(packet);
+    if (packet.kind == name_of<wire::ProbeMount>()) return on_probe_mount(packet);
     if (packet.kind == name_of<wire::LogMessage>()) return options_.log_message(content<wire::LogMessage>(packet).bytes);
     if (packet.kind == name_of<wire::KillWorker>()) return on_kill_worker(packet);
     if (packet.kind == name_of<wire::FetchBundle>()) return bundles_.on_fetch(node, content<wire::FetchBundle>(packet));
@@ -304,6 +306,11 @@ class Node {
   void on_report_worker(const Packet& packet) {
     if (workers_.has(packet)) return workers_.pass_on(packet);
     gone(packet);
+  }
+
+  void on_probe_mount(const Packet& packet) {
+    if (mounts_.still_fails(packet.job, content<wire::ProbeMount>(packet)))
+      to_leader(std::make_shared<Packet>(message::make_packet(packet.job, 0, wire::MountFailed{})));
   }
 
   void gone(const Packet& packet) {
@@ -383,6 +390,7 @@ class Node {
   const KnownLeader& leader_ = members_.protocol().leader();
   const NodePeers& peers_ = members_.peers();
   NodeStores stores_;
+  MountProbes mounts_;
   NodeWorkers workers_;
   NodeBundles bundles_;
   CodeCopies code_{bundles_, *options_.entries};

@@ -7,6 +7,7 @@
 #include <weir/coordination/fault_findings.hpp>
 #include <weir/coordination/worker_errors.hpp>
 #include <weir/wire/legacy_errors.hpp>
+#include <weir/wire/mount_messages.hpp>
 
 namespace weir {
 namespace {
@@ -82,6 +83,12 @@ void FaultResponse::on_link_failed(ClusterNodeId from, std::uint32_t peer) {
   explain_restart(other, "the link between the workers on " + job_.node_named(from) + " and " + job_.node_named(other) + " failed");
 }
 
+void FaultResponse::on_worker_lost(ClusterNodeId node, const TaskFailure& failure) {
+  links_.excuse(node);
+  if (failure.details.is(error_codes::kWorkerKilled) && job_.environment.nodes_up().size() > 1)
+    explain_restart(node, "the worker on " + job_.node_named(node) + " was killed");
+}
+
 void FaultResponse::on_node_gone(ClusterNodeId node) {
   links_.excuse(node);
   heard_.erase(node);
@@ -150,6 +157,7 @@ std::optional<TaskFailure> FaultResponse::pursue() {
   std::optional<ClusterNodeId> blocked = blocked_.take_verdict();
   if (due_ && *due_ <= job_.now()) {
     if (!blocked) blocked = blocked_node();
+    probe_mounts();
     show_findings();
     const bool is_idle = quarantine().empty() && recent_.empty();
     due_ = is_idle ? std::nullopt : std::optional(job_.now() + kFaultCheckInterval);
@@ -176,6 +184,13 @@ std::optional<ClusterNodeId> FaultResponse::blocked_node() {
     if (waited_[fault.node] > kWaitForHungNode) return fault.node;
   }
   return std::nullopt;
+}
+
+void FaultResponse::probe_mounts() {
+  for (const NodeFault& fault : quarantine().faults(job_.id)) {
+    const ErrorDetails& error = *fault.error.details;
+    if (fault.kind == NodeFault::Kind::Mount) job_.send(fault.node, 0, wire::ProbeMount{error.path, error.error_number.value_or(0)});
+  }
 }
 
 void FaultResponse::show_findings() {

@@ -23,7 +23,7 @@ class FaultResponse {
   /// `peer` is the number of the worker at the other end.
   void on_link_failed(ClusterNodeId from, std::uint32_t peer);
   /// Call it when a worker has ended although the leader did not stop it.
-  void on_worker_lost(ClusterNodeId node) { links_.excuse(node); }
+  void on_worker_lost(ClusterNodeId node, const TaskFailure& failure);
   void on_node_gone(ClusterNodeId node);
   /// Shows the reason for a restart in the diagnosis, until shortly after the job runs again.
   void explain_restart(ClusterNodeId node, const std::string& why);
@@ -43,6 +43,7 @@ class FaultResponse {
   bool waits_for(ClusterNodeId node) const;
   std::optional<ClusterNodeId> blocked_node();
   void find_silent_worker();
+  void probe_mounts();
   void show_findings();
 
   JobRunContext& job_;

@@ -8,6 +8,7 @@
 #include <weir/coordination/cluster_view.hpp>
 #include <weir/coordination/fault_findings.hpp>
 #include <weir/coordination/node_verdicts.hpp>
+#include <weir/wire/mount_messages.hpp>
 
 namespace weir {
 namespace {
@@ -121,6 +122,7 @@ void JobLeader::on_end(const command::EndJob& end) {
 
 void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
   message::on<DiskReport>(packet, [&](const DiskReport& report) { quarantine_.on_report(from, report, now()); });
+  if (packet.kind == name_of<wire::MountFailed>()) return quarantine_.prolong({NodeFault::Kind::Mount, from, 0, packet.job}, now());
   const auto run = runs_.find(packet.job);
   const bool ends_export = exporting_.contains(packet.job) && packet.kind == name_of<wire::SavepointWritten>();
   if (run != runs_.end() && !ends_export) return run->second->on_packet(from, packet);

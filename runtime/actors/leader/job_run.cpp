@@ -161,7 +161,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerUp>(packet, [&](const wire::WorkerUp& m) { on_worker_up(from, m); });
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
-    if (!m.expected) faults_.on_worker_lost(from);
+    if (!m.expected) faults_.on_worker_lost(from, wire::received_failure(m));
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
     failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, wire::received_failure(m), m.expected ? 0 : from);
     end_if_gone();

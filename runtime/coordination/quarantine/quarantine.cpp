@@ -29,6 +29,10 @@ void Quarantine::hold(const NodeFault& fault, ProcessingTime now) {
   held.until = now + held.hold;
 }
 
+void Quarantine::prolong(const NodeFault& fault, ProcessingTime now) {
+  if (const auto held = held_.find(fault.key()); held != held_.end()) held->second.until = now + held->second.hold;
+}
+
 template <class Predicate>
 void Quarantine::readmit_if(Predicate matches, ProcessingTime now) {
   std::erase_if(held_, [&](const auto& entry) {
@@ -97,8 +101,7 @@ void Quarantine::review_disk(ClusterNodeId node, const Report& report, Processin
   if (!disk.error.empty()) return hold({.kind = FailingDisk, .node = node, .error = {disk.error, disk.details}}, now);
   if (stands_out(disk.sustained_ms, kSlowDiskLatency)) return hold({SlowDisk, node}, now);
   // One slow probe quarantines no disk, but it restarts the hold time.
-  const auto held = held_.find(NodeFault{HungDisk, node}.key());
-  if (held != held_.end() && stands_out(disk.pending_ms, kSlowDiskLatency)) held->second.until = now + held->second.hold;
+  if (stands_out(disk.pending_ms, kSlowDiskLatency)) prolong({HungDisk, node}, now);
 }
 
 /// A link has failed only if the leader keeps hearing both of its ends. Otherwise a node has failed, which the membership handles.

@@ -54,7 +54,7 @@ class Quarantine {
   static constexpr Duration kReviewInterval{500};
   static constexpr Duration kLinkConfirmation{3000};  // a node that has died or just joined is also unheard for a moment
   static constexpr Duration kFirstHold{10'000};       // five probes
-  static constexpr Duration kFirstJobHold{60'000};    // longer, because the only probe is the job's next use of the node
+  static constexpr Duration kFirstJobHold{60'000};    // longer, because a probe does not reproduce every fault of a job
   static constexpr Duration kLongestHold{600'000};    // also the time after a readmission within which a fault counts as recurring
 
   explicit Quarantine(ClusterNodeId leader) : leader_(leader) {}
@@ -62,6 +62,8 @@ class Quarantine {
   void on_report(ClusterNodeId node, DiskReport report, ProcessingTime now) { reports_[node] = {std::move(report), now}; }
   /// Quarantines a node for one job.
   void add(const NodeFault& fault, ProcessingTime now);
+  /// A probe has found that the fault persists, so its hold time begins again.
+  void prolong(const NodeFault& fault, ProcessingTime now);
   /// Readmits the nodes that have faults of this kind for the job.
   void acquit(JobId job, NodeFault::Kind kind, ProcessingTime now);
   /// Call it when a node has died or left. Its next incarnation starts without a record.

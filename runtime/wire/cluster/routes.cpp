@@ -11,6 +11,7 @@
 #include <weir/wire/lane_messages.hpp>
 #include <weir/wire/list_messages.hpp>
 #include <weir/wire/machine_figures.hpp>
+#include <weir/wire/mount_messages.hpp>
 #include <weir/wire/packet_piece.hpp>
 #include <weir/wire/view_messages.hpp>
 
@@ -32,7 +33,7 @@ bool is_for_worker(std::string_view kind) {
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ListsCopied, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished,
                    WorkerFailed, WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported,
-                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport, LaneNotice>(kind);
+                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport, LaneNotice, MountFailed>(kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }
@@ -45,7 +46,7 @@ bool is_for_store(std::string_view kind) {
 bool is_from_leader(std::string_view kind) {
   return is_for_worker(kind) ||
          is_one_of<StartWorker, KillWorker, ReportWorker, KeepBundle, MayLeave, EndNode, SetLogLevel, RewindParts, KeepParts, DropParts,
-                   CloseParts, KnownJobs, ExportSavepoint, HistorySteps, CountParts, UploadRequest, CopyParts>(kind);
+                   CloseParts, KnownJobs, ExportSavepoint, HistorySteps, CountParts, UploadRequest, CopyParts, ProbeMount>(kind);
 }
 
 }  // namespace weir::wire

@@ -188,3 +188,17 @@ TEST_CASE("a store's deadline counts the time without progress, and doubles when
   }
   CHECK(expiries == std::vector{20, 60, 140});
 }
+
+TEST_CASE("a failed mount is readmitted only after its probes have stopped failing") {
+  ProbedCluster cluster;
+  const NodeFault mount{FaultKind::Mount, 3, 0, 1};
+  cluster.quarantine.add(mount, cluster.now);
+  for (int second = 0; second < 200; ++second) {
+    cluster.run(1s);
+    cluster.quarantine.prolong(mount, cluster.now);
+  }
+  cluster.run(59s);
+  CHECK(cluster.quarantine.exclusions(1) == std::vector{NodeSet{3}});
+  cluster.run(2s);
+  CHECK(cluster.quarantine.empty());
+}
