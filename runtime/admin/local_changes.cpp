@@ -280,7 +280,7 @@ void LocalChanges::drop_code(const std::string& name) {
 LiveJob LocalChanges::live() const {
   const PlannedTasks tasks = job_.tasks();
   LiveJob live;
-  live.phase = "running";
+  live.phase = JobPhase::Running;
   live.shape = JobShape::of(*tasks.plan);
   const auto ran_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(steady_now() - tasks.began).count());
   for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) live.figures[task] = tasks.board->tasks[task].figures(task, ran_ns);

@@ -25,11 +25,11 @@ std::string own_host_name() {
   return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
 }
 
-/// Returns the value for LiveJob::phase. Starting the tasks of a change does not count as a restart.
-std::string phase_of_program(JobSupervisor::Phase phase, const JobRecord& record) {
-  if (phase == JobSupervisor::Phase::Waiting) return "restarting";
+/// Starting the tasks of a change does not count as a restart.
+JobPhase phase_of_program(JobSupervisor::Phase phase, const JobRecord& record) {
+  if (phase == JobSupervisor::Phase::Waiting) return JobPhase::Restarting;
   const bool starts = phase == JobSupervisor::Phase::Beginning || phase == JobSupervisor::Phase::Deploying;
-  return starts && record.pending.empty() ? "starting" : "running";
+  return starts && record.pending.empty() ? JobPhase::Starting : JobPhase::Running;
 }
 
 }  // namespace
@@ -102,7 +102,7 @@ void ProgramJobs::refresh() {
   record_.attempt = std::max(record_.attempt, 1 + restarted);
   record_.changed_attempts = record_.attempt - 1 - restarted;
   const auto& restarts = live_.journal->restarts();
-  live_.why = live_.phase == "restarting" && !restarts.empty() ? restarts.back().why : "";
+  live_.why = live_.phase == JobPhase::Restarting && !restarts.empty() ? restarts.back().why : "";
   live_.upload = job_.upload_status();
   live_.checkpoint_took_ms = job_.board().last_checkpoint_ms;
   const PlannedTasks tasks = job_.tasks();

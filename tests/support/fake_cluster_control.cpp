@@ -37,7 +37,7 @@ JobId FakeClusterControl::running_job(const std::string& name) {
   apply(command::CommitCheckpoint{job, manifest_of(2, name), Barrier::Afterwards::GoOn});
 
   LiveJob& live = live_job(job);
-  live.phase = "running";
+  live.phase = JobPhase::Running;
   live.slots = {self_.node.id, self_.node.id};
   live.checkpoint_took_ms = 250;
   live.shape = JobShape{.job = name,

@@ -71,7 +71,7 @@ void SimulatedCluster::propose(ClusterCommand command) {
 
 std::string SimulatedCluster::phase(JobId job) {
   const LiveJob* live = leader_ != 0 ? node(leader_)->coordinator().live(job) : nullptr;
-  return live ? live->phase : "";
+  return live ? to_text(live->phase) : "";
 }
 
 std::string SimulatedCluster::why(JobId job) {

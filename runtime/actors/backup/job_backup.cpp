@@ -57,7 +57,7 @@ void JobBackup::choose(const JobRecord& job) {
 
 void JobBackup::update(const LiveJob* live) {
   const JobRecord* job = record();
-  is_running_ = live != nullptr && live->phase == "running";
+  is_running_ = live != nullptr && live->phase == JobPhase::Running;
   if (job != nullptr) choose(*job);
   else storage_ = is_removed_ ? std::nullopt : logged();
   const std::string backup = context_.id().empty() ? context_.cluster : context_.id();

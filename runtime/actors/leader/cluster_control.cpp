@@ -14,13 +14,29 @@ std::string text_of(JobOutcome::State state, JobWish wish) {
 
 }  // namespace
 
+std::string to_text(JobPhase phase) {
+  switch (phase) {
+    case JobPhase::Unknown: break;
+    case JobPhase::TakingOver: return "taking over";
+    case JobPhase::WaitingForSlots: return "waiting for slots";
+    case JobPhase::WaitingForState: return "waiting for state";
+    case JobPhase::Starting: return "starting";
+    case JobPhase::Running: return "running";
+    case JobPhase::Restarting: return "restarting";
+    case JobPhase::Stopping: return "stopping";
+    case JobPhase::WritingSavepoint: return "writing the savepoint";
+    case JobPhase::Ending: return "ending";
+  }
+  return "";
+}
+
 std::string status_of(const JobRecord& record, const LiveJob* live) {
   if (record.outcome) return text_of(record.outcome->state, record.wish);
-  if (live == nullptr || live->phase.empty()) return "waiting";  // the leader has just taken over
-  if (live->phase == "waiting for slots" || live->phase == "waiting for state") return "waiting";
-  if (live->phase == "taking over") return "restarting";
-  if (live->phase == "ending" || live->phase == "writing the savepoint") return "stopping";
-  return live->phase;
+  if (live == nullptr || live->phase == JobPhase::Unknown) return "waiting";  // the leader has just taken over
+  if (live->phase == JobPhase::WaitingForSlots || live->phase == JobPhase::WaitingForState) return "waiting";
+  if (live->phase == JobPhase::TakingOver) return "restarting";
+  if (live->phase == JobPhase::Ending || live->phase == JobPhase::WritingSavepoint) return "stopping";
+  return to_text(live->phase);
 }
 
 /// The first report is the baseline, because a worker's clock starts before its tasks do.

@@ -26,10 +26,23 @@
 
 namespace weir {
 
+enum class JobPhase : std::uint8_t {
+  Unknown,
+  TakingOver,
+  WaitingForSlots,
+  WaitingForState,
+  Starting,
+  Running,
+  Restarting,
+  Stopping,
+  WritingSavepoint,
+  Ending,
+};
+std::string to_text(JobPhase phase);
+
 /// What is known of a job beyond its record while it runs.
 struct LiveJob {
-  std::string phase;                        // "taking over", "waiting for slots", "starting", "running", "restarting", "stopping",
-                                            // "ending", "writing the savepoint", "waiting for state"
+  JobPhase phase = JobPhase::Unknown;
   std::string why;                          // it waits or restarts; empty: nothing is wrong
   std::vector<ClusterNodeId> slots;         // that it takes: the node of each; none while it waits for some
   std::optional<JobShape> shape;            // once a worker has planned it

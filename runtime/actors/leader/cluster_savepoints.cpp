@@ -25,7 +25,7 @@ void ClusterSavepoints::write_last(JobOutcome::State state, Written then) {
     const bool by_itself = state == JobOutcome::State::Finished;
     return then(by_itself ? "the job finished first" : "the job failed while stopping; its last checkpoint is kept");
   }
-  job_.show("writing the savepoint");
+  job_.show(JobPhase::WritingSavepoint);
   write(job_.record().manifests.front(), job_.record().savepoint,
         [then = std::move(then)](const std::string& error) { then(error.empty() ? "" : error + "; the job's last checkpoint is kept"); });
 }

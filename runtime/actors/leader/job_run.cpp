@@ -95,7 +95,7 @@ void JobRun::apply_wish(JobWish wish) {
   if (wish == JobWish::Cancel || (wish == JobWish::Stop && job_.waits_for_slots && !owes())) job_.supervisor.quit();
   else if (wish == JobWish::Savepoint) job_.supervisor.stop_with(ManifestKind::Savepoint, job_.now());
   else job_.supervisor.stop(job_.now());
-  if (!job_.waits_for_slots) job_.show("stopping");
+  if (!job_.waits_for_slots) job_.show(JobPhase::Stopping);
 }
 
 /// True if the sinks may have uncommitted output. For an attempt restored from a savepoint, only an earlier leader may have known.
@@ -282,7 +282,7 @@ void JobRun::place() {
   }
   slots_.take(*placed);
   job_.workers = AttemptWorkers(*placed);  // from now on, losing one of these nodes fails the attempt
-  if (!change_.is_prepared(job_.attempt)) job_.show("starting");
+  if (!change_.is_prepared(job_.attempt)) job_.show(JobPhase::Starting);
   const command::BeginAttempt begin{job_.id, job_.attempt, *placed, job_.supervisor.checkpoints().newest_used(), change_.tried()};
   job_.log(begin, [this, attempt = job_.attempt](const Logged& applied) {
     if (attempt != job_.attempt) return;
@@ -328,7 +328,7 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   shaped_records_ = up.records;
   if (!job_.workers.all_up() || job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
   const CheckpointId newest = job_.record().newest_checkpoint();
-  if (!uploads_.is_publishable(newest)) job_.show("starting", "waiting for the upload of checkpoint " + std::to_string(newest));
+  if (!uploads_.is_publishable(newest)) job_.show(JobPhase::Starting, "waiting for the upload of checkpoint " + std::to_string(newest));
   uploads_.when_publishable(newest, [this, shape, attempt = job_.attempt] {
     if (attempt == job_.attempt && job_.supervisor.phase() == JobSupervisor::Phase::Beginning) deploy_tasks(shape);
   });
@@ -350,7 +350,7 @@ void JobRun::deploy_tasks(const JobShape& shape) {
 }
 
 void JobRun::carry_out(const effect::Go& go) {
-  job_.show("running");
+  job_.show(JobPhase::Running);
   change_.steer();
   const auto& manifests = job_.record().manifests;
   const bool is_cut = !manifests.empty() && manifests.front().checkpoint == go.restored_from && is_cut_through_views(manifests.front());
@@ -365,7 +365,7 @@ void JobRun::carry_out(const effect::Go& go) {
 void JobRun::carry_out(const effect::Kill&) {
   job_.waits_for_slots = false;
   if (change_.switches()) return job_.tell_workers(wire::Retire{});
-  job_.show("stopping");
+  job_.show(JobPhase::Stopping);
   job_.tell_workers(wire::KillWorker{});
   end_if_gone();
 }
@@ -385,7 +385,7 @@ void JobRun::carry_out(const effect::Inform& news) {
 }
 
 void JobRun::carry_out(const effect::Restarting&) {
-  if (!change_.switches()) job_.live.phase = "restarting";
+  if (!change_.switches()) job_.live.phase = JobPhase::Restarting;
 }
 
 // ---- checkpoints ----
@@ -434,10 +434,10 @@ void JobRun::carry_out(const effect::GiveUp& given_up) {
 
 /// A requested savepoint whose checkpoint is complete is written first.
 void JobRun::end(const JobOutcome& outcome) {
-  if (savepoints_.is_to_be_written()) return job_.show("writing the savepoint");
-  if (!uploads_.allows_end(outcome)) return job_.show("ending", "waiting for the last upload");
+  if (savepoints_.is_to_be_written()) return job_.show(JobPhase::WritingSavepoint);
+  if (!uploads_.allows_end(outcome)) return job_.show(JobPhase::Ending, "waiting for the last upload");
   ending_ = true;
-  job_.show("ending");
+  job_.show(JobPhase::Ending);
   if (job_.record().wish != JobWish::Savepoint || outcome.state == JobOutcome::State::Failed) return log_end(outcome);
   savepoints_.write_last(outcome.state, [this, last = outcome](const std::string& error) mutable {
     if (!error.empty()) last.message = "no savepoint was written: " + error;

@@ -100,7 +100,7 @@ class JobRunContext {
   std::map<ClusterNodeId, wire::Deploy> deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task,
                                                     const std::optional<Manifest>& state) const;
 
-  void show(std::string phase, std::string why = {}) { std::tie(live.phase, live.why) = std::pair(std::move(phase), std::move(why)); }
+  void show(JobPhase phase, std::string why = {}) { std::tie(live.phase, live.why) = std::pair(phase, std::move(why)); }
   /// Keeps later part lists from replacing the parts and lists that exist now, so that copies of them stay valid.
   void freeze_parts() { frozen_until = std::max(supervisor.checkpoints().newest_used(), record().newest_checkpoint()); }
   void on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone);

@@ -9,7 +9,7 @@
 namespace weir {
 
 TakeOver::TakeOver(JobRunContext& job, ClusterChange& change, ProcessingTime deadline) : job_(job), change_(change), deadline_(deadline) {
-  job_.show("taking over");
+  job_.show(JobPhase::TakingOver);
   job_.attempt = job_.record().attempt;
   job_.live.slots = job_.record().slots;
   job_.workers = AttemptWorkers(job_.live.slots);
@@ -73,7 +73,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
                          job.ending != 0 ? Barrier::Afterwards::End : Barrier::Afterwards::GoOn, job.wish != JobWish::Run},
                         job_.now());
   for (const std::uint32_t task : finished_) job_.supervisor.finished(task, job_.now());
-  job_.show("running");
+  job_.show(JobPhase::Running);
   change_.steer();
   job_.tell_workers(wire::Release{newest_used_});  // they may be paused for a change, which is prepared again
 }
@@ -82,7 +82,7 @@ void TakeOver::give_up(const std::string& why, const SharedErrorDetails& details
   if (std::exchange(given_up_, true)) return;
   job_.live.shape.reset();
   job_.environment.warn(job_.id, "attempt " + std::to_string(job_.attempt) + " has ended: " + why);
-  job_.show("restarting", why);
+  job_.show(JobPhase::Restarting, why);
   job_.supervisor.journal()->restarted(
       {.attempt = job_.attempt, .failed_at = job_.now(), .why = why, .in_take_over = true, .details = details});
   if (change_.tried() != 0 && !change_.tries_revival()) change_.driver().undo(why, job_.now());

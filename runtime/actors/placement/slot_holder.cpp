@@ -24,7 +24,7 @@ void SlotHolder::wait(const Error& why) {
     has_claim_ = entitled_slots(job_.record()) != 0;
     if (job_.record().attempt != 0) retry_at_ = since_ + kPlacementRetry;
   }
-  job_.show(why.is(error_codes::kPartsUnavailable) ? "waiting for state" : "waiting for slots", why.message);
+  job_.show(why.is(error_codes::kPartsUnavailable) ? JobPhase::WaitingForState : JobPhase::WaitingForSlots, why.message);
   job_.live.why_details = why.details;
   if (!std::exchange(job_.live.slots, {}).empty()) job_.environment.slots_are_free();
 }

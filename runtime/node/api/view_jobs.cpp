@@ -17,8 +17,8 @@ void get_view_jobs(const LeaderCall& asked) {
     wire::ViewJob& job = list.jobs.emplace_back(
         wire::ViewJob{id, record.spec.name, job_info(record, asked.control.live(id)).status, record.failed(), record.newest_checkpoint()});
     // A job is also "waiting" for a moment when a leader takes over. Readers give up sooner only if it lacks slots.
-    if (const LiveJob* live = asked.control.live(id); live != nullptr && job.status == "waiting" && !live->phase.empty())
-      job.status = live->phase;
+    if (const LiveJob* live = asked.control.live(id); live != nullptr && job.status == "waiting" && live->phase != JobPhase::Unknown)
+      job.status = to_text(live->phase);
     if (const auto marks = record.plan.options.find(backfill::kSinksOption); marks != record.plan.options.end())
       job.incomplete = backfill::incomplete_results(marks->second);
     if (record.manifests.empty()) continue;

@@ -121,7 +121,7 @@ void Referee::check_progress(const JobRecord& job) {
   if (single_ != nullptr) longest_stall_ = std::max(longest_stall_, stall);
   if (stall <= (single_ != nullptr ? kSingleFaultLimit : kRecoveryLimit)) return;
   const LiveJob* live = world_.leader() != nullptr ? world_.leader()->coordinator().live(job.id) : nullptr;
-  const std::string state = live != nullptr ? live->phase + ": " + live->why : "no leader runs it";
+  const std::string state = live != nullptr ? to_text(live->phase) + ": " + live->why : "no leader runs it";
   violated(Invariant::Progress, "job " + std::to_string(job.id) + " has published nothing for " + to_text(stall) + " (" + state + ")");
 }
 

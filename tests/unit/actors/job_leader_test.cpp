@@ -144,7 +144,7 @@ TEST_CASE("a job whose end is logged although that was told to have failed runs 
   const JobId job = bench.around.submit();
   bench.begin();
   REQUIRE(bench.leader->live(job) != nullptr);
-  CHECK(bench.leader->live(job)->phase == "waiting for slots");
+  CHECK(bench.leader->live(job)->phase == JobPhase::WaitingForSlots);
   bench.apply(command::Wish{job, JobWish::Cancel, ""});
   const auto [end, done] = std::move(bench.around.proposed.back());
   REQUIRE(std::holds_alternative<command::EndJob>(end));

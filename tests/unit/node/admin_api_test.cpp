@@ -145,7 +145,11 @@ TEST_CASE("a job's status is one of nine, whatever its phase") {
   const JobId id = control.running_job("wc");
   const std::string path = "/api/v1/jobs/" + std::to_string(id);
   const auto status = [&] { return read<api::JobInfo>(ask_checked(control, "GET", path)).status; };
-  for (const auto& [phase, shown] : std::map<std::string, std::string>{{"waiting for slots", "waiting"}, {"starting", "starting"}, {"running", "running"}, {"restarting", "restarting"}, {"stopping", "stopping"}, {"ending", "stopping"}, {"", "waiting"}}) {
+  using enum JobPhase;
+  const std::map<JobPhase, std::string> statuses{{WaitingForSlots, "waiting"}, {Starting, "starting"}, {Running, "running"},
+                                                 {Restarting, "restarting"},   {Stopping, "stopping"}, {Ending, "stopping"},
+                                                 {Unknown, "waiting"}};
+  for (const auto& [phase, shown] : statuses) {
     control.live_job(id).phase = phase;
     CHECK(status() == shown);
   }
