@@ -8,6 +8,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <span>
 
@@ -57,6 +58,8 @@ struct OutboxOptions {
 
   bool whole = false;                         // the rows of a checkpoint are published in one transaction
   std::vector<std::string> interrupted = {};  // the lanes that have held rows in the restored checkpoint
+
+  std::map<std::string, std::uint64_t> delivered = {};  // see delivered_lanes.hpp
 };
 
 /// Its destructor does not wait for unpublished rows: a checkpoint has them.

@@ -59,7 +59,7 @@ bool ParcelWriter::await_answer(const LanePlace& end) {
   constexpr Duration kPollInterval{5};
   constexpr Duration kLongestInterval{2000};
   LaneProgress* const progress = outbox_.progress_;
-  while (progress != nullptr && !progress->has_reached(end.lane, end.number)) {
+  while (progress != nullptr && progress->may_ask() && !progress->has_reached(end.lane, end.number)) {
     if (steady_now() >= next_question_) {
       for (const LanePlace& other : options_.others) progress->ask(other.lane, other.number);
       thread_.wake();
@@ -125,7 +125,21 @@ std::optional<std::string> ParcelWriter::rows_of(Pieces pieces) const {
   return rows;
 }
 
+/// Returns the beginning of the range that the server is known to have. A publisher with markers finds that out by itself, and also
+/// knows which of the rows were refused.
+std::optional<LaneRange> ParcelWriter::skip_delivered(LaneRange range) {
+  const auto delivered = options_.delivered.find(range.lane);
+  if (delivered == options_.delivered.end() || delivered->second <= range.after) return std::nullopt;
+  const bool keeps_markers = !publisher_->has_reached(range.lane, INT64_MAX);
+  if (keeps_markers) return std::nullopt;
+  if (options_.errors == BadRows::Collect && range.number >= delivered->second)
+    warn(outbox_.sink_, "restored rows were already delivered; any that the server refused are missing from the stream of bad rows");
+  range.number = std::min(range.number, delivered->second);
+  return range;
+}
+
 ParcelWriter::Written ParcelWriter::write_parcel(Pieces pieces) {
+  if (const auto skipped = skip_delivered(lane_range_of(pieces))) return {*skipped};
   Written written{lane_range_of(pieces)};
   LaneRange& range = written.range;
   std::optional<std::string> rows = rows_of(pieces);

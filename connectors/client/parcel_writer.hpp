@@ -42,6 +42,7 @@ class ParcelWriter {
   bool await_answer(const LanePlace& end);
   Pieces next_parcel(Pieces pieces) const;
   std::optional<std::string> rows_of(Pieces pieces) const;
+  std::optional<LaneRange> skip_delivered(LaneRange range);
   Written write_parcel(Pieces pieces);
   std::vector<RefusedRow> refused_rows(std::vector<Refusal> refusals, const Parcel& parcel) const;
   void drop_obsolete_spills();

@@ -8,6 +8,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/delivered_lanes.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
@@ -189,6 +190,7 @@ struct StagedSink::Opened {
   std::vector<LanePlace>& ends;       // of this task's unpublished lanes; after a restore, of those of all tasks
   std::vector<LanePlace>& published;  // see OutboxOptions
   LanePlace last;                     // of this task's own lane
+  DeliveredLanes delivered;
   RefusedRows refused;
   Outbox outbox;
   PublishingBacklog backlog;
@@ -225,6 +227,8 @@ void StagedSink::open(OperatorContext& context) {
   for (const LanePlace& place : published) {
     if (std::ranges::count(ends, place.lane, &LanePlace::lane) == 0) outbox.published.push_back(place);
   }
+  DeliveredLanes delivered(context, outbox.others);
+  outbox.delivered = delivered.restored();
   outbox.errors = options_.errors.rows;
   outbox.describe = options_.describe;
   outbox.place = options_.place;
@@ -237,6 +241,7 @@ void StagedSink::open(OperatorContext& context) {
                            ends,
                            published,
                            own,
+                           std::move(delivered),
                            {options_.place, options_.errors, context},
                            Outbox(std::move(outbox), context),
                            PublishingBacklog(context.metrics()),
@@ -357,11 +362,13 @@ void StagedSink::before_snapshot(CheckpointId checkpoint) {
     warn(context_->name(), "the job stops inside an initial snapshot or a source transaction; its rows are published when it is resumed");
   opened_->published = std::move(held.published);
   opened_->ends = lane_ends(held.staged);
+  opened_->delivered.before_snapshot(checkpoint, opened_->ends);
   opened_->table.set(std::move(held.staged), held.held_pieces);
 }
 
 void StagedSink::on_complete(CheckpointId checkpoint) {
   newest_ = std::max(newest_, checkpoint);
+  opened_->delivered.on_complete(checkpoint);
   opened_->outbox.release(checkpoint);
   const Outbox::Status status = opened_->outbox.status();
   opened_->backlog.completed(checkpoint);

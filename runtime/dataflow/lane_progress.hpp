@@ -35,7 +35,13 @@ class LaneProgress {
  public:
   static constexpr Duration kAnswerInterval{50};  // all tasks ask at about the same time, and one answer reaches them all
 
-  LaneProgress(std::string sink, std::uint64_t attempt) : unsent_{std::move(sink), attempt} {}
+  /// A task that starts while some nodes cannot relay notices must not wait. It still answers the tasks that start later.
+  enum class Role : std::uint8_t { AsksAndAnswers, OnlyAnswers };
+
+  LaneProgress(std::string sink, std::uint64_t attempt, Role role = Role::AsksAndAnswers)
+      : role_(role), unsent_{std::move(sink), attempt} {}
+
+  bool may_ask() const { return role_ == Role::AsksAndAnswers; }
 
   // For the sink, which wakes its task so that notices are sent.
   /// Names a lane that has unpublished rows in the restored checkpoint, in any task.
@@ -58,6 +64,7 @@ class LaneProgress {
     ProcessingTime quiet_until = {};
   };
 
+  const Role role_;
   mutable std::mutex mutex_;
   std::map<std::string, OwnLane> own_;
   std::set<std::string> restored_;

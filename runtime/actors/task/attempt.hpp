@@ -37,6 +37,7 @@ struct AttemptOptions {
   const Clock* clock = nullptr;      // outlives the actors
   std::shared_ptr<JobBoard> board;
   caf::actor writer;                 // may be null
+  bool relays_lanes = true;          // see dataflow/lane_progress.hpp
 };
 
 /// The tasks of the attempt before, in this process and of the same code.

@@ -201,6 +201,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
 
   void trigger(const message::Trigger& message) {
     const Barrier& barrier = message.barrier;
+    is_switching_ = barrier.mode == Barrier::Mode::Switching;
     has_job_finished_ = barrier.afterwards == Barrier::Afterwards::End && !message.stops;
     if (barrier.afterwards == Barrier::Afterwards::End) last_checkpoint_ = barrier.checkpoint;
     with_task([&](Task& task) { task.on_trigger(barrier); });
@@ -238,6 +239,8 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   void receive(const LaneNotice& notice) {
     const auto lanes = lanes_.find(notice.sink);
     if (lanes == lanes_.end() || failed_) return;
+    // A report that is not in the snapshot of a switch must not release this task, because the sender's successor repeats the rows.
+    if (is_switching_ && task_->holds()) return;
     lanes->second.receive(notice, now());
     send_notice(lanes->second);
   }
@@ -341,7 +344,10 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   bool has_job_finished() const override { return has_job_finished_; }
   FencingToken fencing_token() const override { return token_; }
   void still_publishing() override { still_publishing_ = true; }
-  LaneProgress* lane_progress(const std::string& sink) override { return &lanes_.try_emplace(sink, sink, options_.attempt).first->second; }
+  LaneProgress* lane_progress(const std::string& sink) override {
+    const auto role = options_.relays_lanes ? LaneProgress::Role::AsksAndAnswers : LaneProgress::Role::OnlyAnswers;
+    return &lanes_.try_emplace(sink, sink, options_.attempt, role).first->second;
+  }
   CheckpointId acknowledgeable(CheckpointId complete) override {
     acknowledges_ = true;
     return std::min({complete, durable_, all_flushed_});
@@ -502,6 +508,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   FencingToken token_;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
   bool has_job_finished_ = false;
+  bool is_switching_ = false;  // by the last trigger
   bool acknowledges_ = false;  // the task's source is a CheckpointListener
   bool end_awaits_upload_ = false;
   Retirement retirement_ = Retirement::No;

@@ -124,7 +124,9 @@ class Worker {
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
     message::on<wire::JobEpoch>(packet, [&](const auto& m) { attempt_->tell_all(message::Fence{{m.job, m.epoch, generation()}}); });
     message::on<wire::Uploaded>(packet, [&](const auto& m) { attempt_->tell_all(message::Uploaded{m.checkpoint}); });
-    message::on<wire::LanesRelayed>(packet, [&](const auto& m) { relay_to_tasks(m.notice); });
+    message::on<wire::LanesRelayed>(packet, [&](const auto& m) {
+      if (attempt_) attempt_->tell_all(message::Lanes{.notice = std::make_shared<const LaneNotice>(m.notice)});
+    });
     message::on<wire::ReportWorker>(packet, [&](const auto& m) { on_report(m); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
     on_node_answer(packet);
@@ -183,11 +185,7 @@ class Worker {
     tell_node(wire::TaskFinished{finished.task});
   }
   void on_checkpoint_wanted(const message::CheckpointWanted&) { tell_node(wire::CheckpointWanted{}); }
-  /// If the question cannot be relayed, the task must not wait for an answer.
-  void on_lanes(const message::Lanes& lanes) {
-    if (deploy_ && deploy_->relays_lanes) tell_node(*lanes.notice);
-    else relay_to_tasks({.sink = lanes.notice->sink, .published = lanes.notice->wanted});
-  }
+  void on_lanes(const message::Lanes& lanes) { tell_node(*lanes.notice); }
   void on_change_report(const ChangeReport& report) { tell_node(wire::ChangeReported{report.what, report.token}); }
   /// A job that has ended is known by what its tasks had done when they published for the last time.
   void on_completed(const message::Completed& completed) {
@@ -350,10 +348,6 @@ class Worker {
     self_->delayed_send(self_, kFiguresEvery, ReportFigures{});  // also while it follows: a leader that does not need it ends it
   }
 
-  void relay_to_tasks(const LaneNotice& notice) {
-    if (attempt_) attempt_->tell_all(message::Lanes{.notice = std::make_shared<const LaneNotice>(notice)});
-  }
-
   JobGeneration generation() const { return deploy_ ? JobGeneration{deploy_->job_hash, deploy_->generation} : JobGeneration(); }
 
   void spawn_tasks() {
@@ -361,7 +355,8 @@ class Worker {
                              plan_,         static_cast<std::size_t>(std::count(here_.begin(), here_.end(), true)),
                              options_.node, board_};
     writer_ = self_->spawn<caf::monitored>(part_writer_actor, std::move(writer));
-    attempt_ = std::make_unique<Attempt>(self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_});
+    attempt_ = std::make_unique<Attempt>(
+        self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_, deploy_->relays_lanes});
     settings_.isolating = deploy_->isolating;
     attempt_->spawn(here_, settings_, std::exchange(options_.predecessors, {}));
     for (std::size_t task = 0; task < here_.size(); ++task) {

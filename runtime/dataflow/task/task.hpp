@@ -150,6 +150,8 @@ class Task {
   bool run(std::size_t steps);
 
   bool finished() const { return finished_; }
+  /// Whether the task is paused at a checkpoint until release().
+  bool holds() const { return held_at_ > released_; }
   TaskPosition position() const;
   /// Which is running. May be asked in a signal handler, on the thread that runs the task.
   std::string_view running_operator() const noexcept { return nodes_[active_].name; }
@@ -215,7 +217,6 @@ class Task {
   void open(std::uint32_t node);
   void refuse_unclaimed(std::uint32_t node);
   void restore_channels();
-  bool holds() const { return held_at_ > released_; }
   void greet_receivers();
   void take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks);
   void restore_meta();
