@@ -103,6 +103,18 @@ class QuarantineTest(hosts.HostsTest):
         self.assertEqual([self.job(one)["restarts"] for one in (job, *small)], [restarts, 0, 0])
         self.assert_counted(job)
 
+    def test_last_checkpoints_and_savepoints_outlast_a_cut_link_to_a_replica(self):
+        self.start_nodes(3, "--replication", "3")
+        jobs = [self.submit_counter(f"small{number}", 1) for number in range(3)]
+        self.await_progress(*jobs)
+        stopped, saved = (job for job in jobs if self.hosts_of(job) != [self.hosts[1]])
+        self.network.cut(2, 3)
+        stop = self.start("stop", str(stopped), "--wait")
+        self.weir("savepoint", str(saved), str(self.folder / "saved"), "--keep-running", "--wait")
+        stop.wait(self.wait_seconds)
+        self.assertEqual(self.job(stopped)["status"], "stopped")
+        self.assert_counted(saved)
+
     def test_only_the_workers_ports_are_cut(self):
         job = self.start_on_three_nodes()
         self.network.cut(2, 3, hosts.WORKER_PORTS)

@@ -1,6 +1,7 @@
 #include <weir/actors/cluster_savepoints.hpp>
 
 #include <weir/base/bytes.hpp>
+#include <weir/coordination/worker_errors.hpp>
 
 namespace weir {
 
@@ -17,7 +18,10 @@ void ClusterSavepoints::observe(const JobEffect& effect) {
   const auto* trigger = std::get_if<effect::Trigger>(&effect);
   if (trigger && trigger->barrier.mode == Barrier::Mode::Savepoint && !wanted()->manifest) taking_ = trigger->barrier.checkpoint;
   const auto* given_up = std::get_if<effect::GiveUp>(&effect);
-  if (given_up && given_up->checkpoint == taking_) failed(given_up->why);
+  if (given_up == nullptr || given_up->checkpoint != taking_) return;
+  const std::vector<CheckpointRun>& ended = job_.supervisor.journal()->checkpoints();
+  if (!ended.empty() && ended.back().failure_details.is(error_codes::kReplicaUnreachable)) try_later();
+  else failed(given_up->why);
 }
 
 void ClusterSavepoints::write_last(JobOutcome::State state, Written then) {

@@ -34,7 +34,8 @@ void FaultResponse::on_quarantine(const Quarantine::Change& change) {
   wants_checkpoint_ = true;
   const auto pending = job_.supervisor.checkpoints().under_way();
   if (!pending || fault.job != 0 || fault.kind == NodeFault::Kind::FailingDisk || !layout_.stores_through(fault)) return;
-  job_.supervisor.store_failed(*pending, diagnosis::quarantine_finding(fault, job_.environment.state()).sentence, job_.now());
+  const Error why{diagnosis::quarantine_finding(fault, job_.environment.state()).sentence, error_codes::kReplicaUnreachable};
+  job_.supervisor.store_failed(*pending, why.message, job_.now(), why.details);
 }
 
 bool FaultResponse::is_affected_by(const NodeFault& fault) const {
@@ -68,10 +69,16 @@ void FaultResponse::on_figures(ClusterNodeId from, const wire::Figures& figures)
 }
 
 void FaultResponse::on_storing_failed(const wire::StoringFailed& failed) {
+  const Error error = wire::received_error(failed.message, failed.details);
+  if (error.is(error_codes::kReplicaUnreachable)) {
+    job_.retry([this, checkpoint = failed.checkpoint] {
+      if (job_.supervisor.checkpoints().newest_used() == checkpoint) wants_checkpoint_ = true;
+    });
+  }
   if (failed.node == 0) return;
   job_.live.refused_part = failed;
   if (job_.environment.nodes_up().size() == 1) return;
-  quarantine().add({NodeFault::Kind::Store, failed.node, 0, job_.id, wire::received_error(failed.message, failed.details)}, job_.now());
+  quarantine().add({NodeFault::Kind::Store, failed.node, 0, job_.id, error}, job_.now());
 }
 
 /// Links also break when the leader stops the workers, so only the failure that ends an attempt counts.

@@ -18,6 +18,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/store_deadlines.hpp>
+#include <weir/coordination/worker_errors.hpp>
 #include <weir/state/part_list.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/copy_messages.hpp>
@@ -94,7 +95,7 @@ class Store {
     std::erase_if(cutters_, [&](const auto& entry) { return is_gone(entry.first); });
     std::erase_if(joiners_, [&](const auto& entry) { return is_gone(entry.first.first); });
     for (const ClusterNodeId node : awaited()) {
-      if (node != options_.node && !options_.others->contains(node)) stop_waiting(node, {kKeeperGone}, 0);
+      if (node != options_.node && !options_.others->contains(node)) stop_waiting(node, {kKeeperGone, error_codes::kReplicaUnreachable}, 0);
     }
   }
 
@@ -258,7 +259,7 @@ class Store {
     for (const ClusterNodeId node : waiting) {
       if (node == options_.node) continue;
       const auto other = options_.others->find(node);
-      if (other == options_.others->end()) return finish_storing(one, {kKeeperGone});
+      if (other == options_.others->end()) return finish_storing(one, {kKeeperGone, error_codes::kReplicaUnreachable});
       tell_store(other->second, packet.attempt, wire::StoreParts{number, {node}, request.parts});
     }
     if (waiting.empty()) return finish_storing(one, {request.parts.empty() ? "" : "no node was assigned to store the checkpoint parts"});

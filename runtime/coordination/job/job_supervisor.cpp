@@ -232,8 +232,10 @@ void JobSupervisor::give_up(CheckpointId checkpoint, const std::string& why, Pro
   effects_.push_back(effect::GiveUp{checkpoint, why});
   if (checkpoint == last_checkpoint_) {
     last_checkpoint_ = 0;
-    if (++last_failures_ >= options_.restart.attempts) return fail("the last checkpoint cannot be stored: " + why, details);
-    retry_at_ = now + options_.restart.first_delay;
+    constexpr Duration kUnreachableDelay{500};  // the leader locates a failed link within a few seconds
+    const bool counts = !details.is(error_codes::kReplicaUnreachable);
+    if (counts && ++last_failures_ >= options_.restart.attempts) return fail("the last checkpoint cannot be stored: " + why, details);
+    retry_at_ = now + (counts ? options_.restart.first_delay : kUnreachableDelay);
   }
   end_if_due(now);
 }
