@@ -121,6 +121,18 @@ class QuarantineTest(hosts.HostsTest):
         self.await_diagnosis(job, "link", "'n2'", "'n3'")
         self.assert_counted(job)
 
+    def test_a_job_leaves_a_node_that_disconnects_repeatedly(self):
+        job = self.start_on_three_nodes()
+        for _ in range(2):
+            self.assertIn(self.hosts[3], self.hosts_of(job))
+            self.network.isolate(3)
+            self.wait_until(lambda: self.nodes().get("n3", {}).get("status") == "suspect", "the suspicion")
+            self.network.heal()
+            self.await_progress(job)
+        self.await_diagnosis(job, "'n3' is quarantined", "breaks repeatedly")
+        self.assertNotIn(self.hosts[3], self.hosts_of(job))
+        self.assert_counted(job)
+
     def test_a_frozen_worker_is_named(self):
         job = self.start_on_three_nodes()
         self.hosts[2].pause(self.hosts[2].workers())

@@ -102,6 +102,14 @@ void FaultResponse::on_node_gone(ClusterNodeId node) {
   recent_.forget(node);
 }
 
+void FaultResponse::on_reconnected(ClusterNodeId node) {
+  constexpr Duration kFlappingWithin{120'000};
+  const auto [last, is_first] = reconnected_.try_emplace(node, job_.now());
+  const bool flaps = !is_first && job_.now() - std::exchange(last->second, job_.now()) < kFlappingWithin;
+  if (flaps && has_room_without({node})) quarantine().add({NodeFault::Kind::Flapping, node, 0, job_.id}, job_.now());
+  else explain_restart(node, "the connection to " + job_.node_named(node) + " broke");
+}
+
 /// A frozen worker is killed by its node, but the first sign of it may be a failed link of another worker.
 void FaultResponse::find_silent_worker() {
   constexpr Duration kSilence{3000};  // six reports

@@ -25,6 +25,8 @@ class FaultResponse {
   /// Call it when a worker has ended although the leader did not stop it.
   void on_worker_lost(ClusterNodeId node, const TaskFailure& failure);
   void on_node_gone(ClusterNodeId node);
+  /// Call it when the node of a worker has reconnected before it was declared dead.
+  void on_reconnected(ClusterNodeId node);
   /// Shows the reason for a restart in the diagnosis, until shortly after the job runs again.
   void explain_restart(ClusterNodeId node, const std::string& why);
   /// Returns true if the failure is blamed on the node, and the job restarts on other nodes.
@@ -55,6 +57,7 @@ class FaultResponse {
   BlockedTasks blocked_;
   std::map<ClusterNodeId, ProcessingTime> heard_;  // the last metrics of each worker
   std::map<ClusterNodeId, Duration> waited_;       // for workers on hung disks, since the job's last progress
+  std::map<ClusterNodeId, ProcessingTime> reconnected_;
   RecentFaults recent_;
   bool wants_checkpoint_ = false;
   std::optional<ProcessingTime> due_;

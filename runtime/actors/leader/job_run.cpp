@@ -230,7 +230,7 @@ void JobRun::on_node_returned(ClusterNodeId node) {
   if (const AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
     const bool kill_was_sent = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
     if (kill_was_sent) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
-    faults_.explain_restart(node, "the connection to " + job_.node_named(node) + " broke");
+    faults_.on_reconnected(node);
     failed(FailedBy::Environment, {"", "", "the connection to its node broke"});
   }
   advance();

@@ -31,6 +31,8 @@ FaultWords words_of_fault(const NodeFault& fault, const ClusterState& state) {
     case Start:
       return {"the job's worker does not start there", "the job's worker did not start", "Check that node's installation and its log."};
     case Stall: return {"a disk blocks the job's worker", "a disk blocked the job's worker", check_mount};
+    case Flapping:
+      return {"its connection breaks repeatedly", "its connection broke repeatedly", "Check that node's network and its load."};
     case Link: break;
   }
   const std::string link =

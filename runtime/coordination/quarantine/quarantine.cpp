@@ -201,7 +201,7 @@ std::vector<Quarantine::Nodes> Quarantine::exclusions(JobId job) const {
 Quarantine::Nodes Quarantine::usable(JobId job, const Nodes& nodes, ClusterNodeId from) const {
   Nodes left = nodes;
   for (const NodeFault& fault : faults(job)) {
-    if (fault.is_of_disk() || fault.kind == NodeFault::Kind::Store) left.erase(fault.node);
+    if (fault.is_of_disk() || fault.kind == NodeFault::Kind::Store || fault.kind == NodeFault::Kind::Flapping) left.erase(fault.node);
     if (fault.kind != NodeFault::Kind::Link || fault.job != 0) continue;
     if (fault.node == from) left.erase(fault.peer);
     if (fault.peer == from) left.erase(fault.node);

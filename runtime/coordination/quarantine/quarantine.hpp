@@ -22,11 +22,12 @@ struct NodeFault {
     HungDisk,
     SlowDisk,
     FailingDisk,
-    Link,   // between two daemons, or between two workers of a job
-    Store,  // this and the next three always concern one job: its checkpoint parts cannot be stored,
-    Mount,  // its files cannot be accessed,
-    Start,  // its worker does not start,
-    Stall,  // or its worker is blocked by a disk
+    Link,      // between two daemons, or between two workers of a job
+    Store,     // this and the next four always concern one job: its checkpoint parts cannot be stored,
+    Mount,     // its files cannot be accessed,
+    Start,     // its worker does not start,
+    Stall,     // its worker is blocked by a disk,
+    Flapping,  // or it restarts repeatedly because the node disconnects and returns
   };
   using Key = std::tuple<JobId, Kind, ClusterNodeId, ClusterNodeId>;
 
