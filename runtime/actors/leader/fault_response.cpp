@@ -54,7 +54,8 @@ void FaultResponse::observe(const JobEffect& effect) {
   } else if (std::holds_alternative<effect::Trigger>(effect)) {
     wants_checkpoint_ = false;
   } else if (std::holds_alternative<effect::Go>(effect)) {
-    wants_checkpoint_ = recent_.has_faults();  // the sinks have waited long enough
+    const bool is_late = std::exchange(was_interrupted_, false) && is_checkpoint_overdue();
+    wants_checkpoint_ = is_late || recent_.has_faults();  // the sinks have waited long enough
   } else if (std::holds_alternative<effect::Complete>(effect)) {
     local_errors_.on_checkpoint(job_.now());
     blocked_.on_checkpoint();
@@ -98,6 +99,7 @@ void FaultResponse::on_worker_lost(ClusterNodeId node, const TaskFailure& failur
 
 void FaultResponse::on_node_gone(ClusterNodeId node) {
   links_.excuse(node);
+  was_interrupted_ = was_interrupted_ || job_.workers.on(node) != nullptr;
   heard_.erase(node);
   recent_.forget(node);
 }
@@ -120,8 +122,16 @@ void FaultResponse::find_silent_worker() {
 }
 
 void FaultResponse::explain_restart(ClusterNodeId node, const std::string& why) {
+  was_interrupted_ = true;
   recent_.add_restart(node, why, job_.environment.wall_clock_ms());
   due_ = job_.now();
+}
+
+/// Uses the wall clock, because another leader may have completed the last checkpoint.
+bool FaultResponse::is_checkpoint_overdue() const {
+  const auto interval = job_.supervisor.checkpoints().interval();
+  const auto& manifests = job_.record().manifests;
+  return interval && !manifests.empty() && Duration(job_.environment.wall_clock_ms() - manifests.front().completed_ms) >= *interval;
 }
 
 bool FaultResponse::has_room_without(std::set<ClusterNodeId> nodes) const {

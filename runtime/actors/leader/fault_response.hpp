@@ -27,6 +27,8 @@ class FaultResponse {
   void on_node_gone(ClusterNodeId node);
   /// Call it when the node of a worker has reconnected before it was declared dead.
   void on_reconnected(ClusterNodeId node);
+  /// Call it when this leader continues an earlier leader's attempt.
+  void on_adopted() { wants_checkpoint_ = is_checkpoint_overdue(); }
   /// Shows the reason for a restart in the diagnosis, until shortly after the job runs again.
   void explain_restart(ClusterNodeId node, const std::string& why);
   /// Returns true if the failure is blamed on the node, and the job restarts on other nodes.
@@ -40,6 +42,7 @@ class FaultResponse {
   Quarantine& quarantine() const { return job_.environment.quarantine(); }
   bool has_attempt() const { return job_.supervisor.phase() <= JobSupervisor::Phase::Running; }
   bool is_affected_by(const NodeFault& fault) const;
+  bool is_checkpoint_overdue() const;
   bool has_room_without(std::set<ClusterNodeId> nodes) const;
   bool is_failed_start(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) const;
   bool waits_for(ClusterNodeId node) const;
@@ -59,6 +62,7 @@ class FaultResponse {
   std::map<ClusterNodeId, Duration> waited_;       // for workers on hung disks, since the job's last progress
   std::map<ClusterNodeId, ProcessingTime> reconnected_;
   RecentFaults recent_;
+  bool was_interrupted_ = false;  // by a node or link, since the job last began to run
   bool wants_checkpoint_ = false;
   std::optional<ProcessingTime> due_;
 };

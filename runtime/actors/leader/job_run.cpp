@@ -43,6 +43,7 @@ void JobRun::advance() {
     take_over_.reset();
     if (!job_.runs() && job_.environment.state().nodes().size() > 1) faults_.explain_restart(0, job_.live.why);
     if (!job_.runs()) return start();
+    faults_.on_adopted();
     evacuation_.copies().doubt();
     evacuation_.pursue();
     apply_wish(job_.record().wish);
