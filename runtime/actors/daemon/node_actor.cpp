@@ -362,7 +362,8 @@ class Node {
       view.peers[member.node.node.address] = {member.node.node.name, member.node.voter};
     view.peers[options_.self.node.address].voter = options_.self.voter;
     for (auto& [address, peer] : view.peers) peer.connected = peers_.find_at(address) != nullptr;
-    if (leader_.here() || peers_.find_at(leader_.address()) != nullptr) view.leader = leader_.address();
+    const bool has_lease = !view.lease || *view.lease > steady_now();  // a node without a vote is not told that its leader has stepped down
+    if (leader_.here() || (has_lease && peers_.find_at(leader_.address()) != nullptr)) view.leader = leader_.address();
     return view;
   }
 

@@ -83,18 +83,25 @@ void FaultResponse::on_storing_failed(const wire::StoringFailed& failed) {
 }
 
 /// Links also break when the leader stops the workers, so only the failure that ends an attempt counts.
-void FaultResponse::on_link_failed(ClusterNodeId from, std::uint32_t peer) {
-  if (!has_attempt() || peer >= job_.workers.size()) return;
-  const ClusterNodeId other = (job_.workers.begin() + peer)->node;
+TaskFailure FaultResponse::on_worker_failed(ClusterNodeId from, const wire::WorkerFailed& failed) {
+  TaskFailure failure = wire::received_failure(failed);
+  if (!has_attempt() || !failed.peer || *failed.peer >= job_.workers.size()) return failure;
+  const ClusterNodeId other = (job_.workers.begin() + *failed.peer)->node;
+  const std::string ends = job_.node_named(from) + " and " + job_.node_named(other);
   links_.broke({from, other});
-  if (recent_.has({NodeFault::Kind::Link, from, other})) return;
-  explain_restart(other, "the link between the workers on " + job_.node_named(from) + " and " + job_.node_named(other) + " failed");
+  if (!recent_.has({NodeFault::Kind::Link, from, other})) explain_restart(other, "the link between the workers on " + ends + " failed");
+  failure.message += " (between " + ends + ")";
+  return failure;
 }
 
-void FaultResponse::on_worker_lost(ClusterNodeId node, const TaskFailure& failure) {
-  links_.excuse(node);
-  if (failure.details.is(error_codes::kWorkerKilled) && job_.environment.nodes_up().size() > 1)
-    explain_restart(node, "the worker on " + job_.node_named(node) + " was killed");
+TaskFailure FaultResponse::on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone) {
+  TaskFailure failure = wire::received_failure(gone);
+  if (gone.expected) return failure;
+  links_.excuse(from);
+  if (gone.crashed || job_.environment.state().nodes().size() == 1) return failure;
+  if (failure.details.is(error_codes::kWorkerKilled)) explain_restart(from, "the worker on " + job_.node_named(from) + " was killed");
+  failure.message += " (on " + job_.node_named(from) + ")";
+  return failure;
 }
 
 void FaultResponse::on_node_gone(ClusterNodeId node) {

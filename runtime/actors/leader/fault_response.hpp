@@ -20,10 +20,9 @@ class FaultResponse {
   void observe(const JobEffect& effect);
   void on_figures(ClusterNodeId from, const wire::Figures& figures);
   void on_storing_failed(const wire::StoringFailed& failed);
-  /// `peer` is the number of the worker at the other end.
-  void on_link_failed(ClusterNodeId from, std::uint32_t peer);
-  /// Call it when a worker has ended although the leader did not stop it.
-  void on_worker_lost(ClusterNodeId node, const TaskFailure& failure);
+  /// These return the failure. In a cluster of several nodes, it names those involved unless the job's code is the cause.
+  TaskFailure on_worker_failed(ClusterNodeId from, const wire::WorkerFailed& failed);
+  TaskFailure on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone);
   void on_node_gone(ClusterNodeId node);
   /// Call it when the node of a worker has reconnected before it was declared dead.
   void on_reconnected(ClusterNodeId node);

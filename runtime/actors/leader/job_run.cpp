@@ -162,15 +162,13 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerUp>(packet, [&](const wire::WorkerUp& m) { on_worker_up(from, m); });
   message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
     job_.on_worker_gone(from, m);
-    if (!m.expected) faults_.on_worker_lost(from, wire::received_failure(m));
     // The node may have stopped the worker on its own. If this run stopped it, the attempt has ended anyway.
-    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, wire::received_failure(m), m.expected ? 0 : from);
+    failed(m.crashed ? FailedBy::Crash : FailedBy::Environment, faults_.on_worker_gone(from, m), m.expected ? 0 : from);
     end_if_gone();
   });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
-    if (m.peer) faults_.on_link_failed(from, *m.peer);
     failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::PermanentError : FailedBy::Environment,
-           wire::received_failure(m), from);
+           faults_.on_worker_failed(from, m), from);
   });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
@@ -232,7 +230,7 @@ void JobRun::on_node_returned(ClusterNodeId node) {
     const bool kill_was_sent = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
     if (kill_was_sent) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
     faults_.on_reconnected(node);
-    failed(FailedBy::Environment, {"", "", "the connection to its node broke"});
+    failed(FailedBy::Environment, {"", "", "the connection to its node broke (" + job_.node_named(node) + ")"});
   }
   advance();
 }

@@ -111,6 +111,7 @@ std::optional<Finding> lost_node_of(const JobObservation& job, const JobPast& pa
   const bool behind_since = !past.had_bottleneck && past.behind_ms && std::abs(*past.behind_ms - lost->at_ms) <= kNoticeLossMs;
   const bool is_down =
       job.status != "running" && job.status != "stopping" && past.behind_ms.value_or(job.now_ms) <= lost->at_ms + kNoticeLossMs;
+  if (is_down && is_back && job.checkpoints.completed_ms > lost->at_ms) return std::nullopt;  // this outage has another cause
   if (is_down) {
     finding.level = Level::Stuck;
     finding.sentence += job.status == "waiting" ? "the job waits for slots" : "the job restarts from its last checkpoint";
@@ -198,10 +199,12 @@ void find_absent_servers(const JobObservation& job, Findings& findings) {
 /// precedes them and the earlier faults.
 void add_node_faults(const JobObservation& job, const JobPast& past, Findings& findings) {
   constexpr std::int64_t kSameIncidentMs = 8000;  // between the loss of a node and the restart that it causes
+  const bool has_restarts = std::ranges::count(findings, Cause::Restarts, &Finding::cause) > 0;
   Findings faults = job.faults;
   std::erase_if(faults, [&](const Finding& fault) {
-    return std::ranges::any_of(findings,
-                               [&](const Finding& other) { return other.cause == fault.cause && other.place.node == fault.place.node; });
+    return std::ranges::any_of(findings, [&](const Finding& other) {
+      return other.cause == fault.cause && other.place.node == fault.place.node && !(other.of_node && has_restarts);
+    });
   });
   std::ranges::stable_sort(faults, std::greater(), &Finding::began_ms);
   const bool is_current = !faults.empty() && !faults.front().of_node;
@@ -215,8 +218,7 @@ void add_node_faults(const JobObservation& job, const JobPast& past, Findings& f
           other.cause == Cause::Restarts || other.cause == Cause::FailingCheckpoints || other.cause == Cause::SlowCheckpoint;
       if (is_current && is_symptom) faults.front().level = std::min(faults.front().level, other.level);
     }
-  } else if (lost != findings.end() && job.now_ms < loss_ends_ms + kNoticeLossMs &&
-             std::ranges::count(findings, Cause::Restarts, &Finding::cause) > 0) {
+  } else if (lost != findings.end() && job.now_ms < loss_ends_ms + kNoticeLossMs && has_restarts) {
     const auto is_later_restart = [&](const api::EventInfo& event) { return event.kind == "restart" && event.at_ms > loss_ends_ms; };
     if (std::ranges::none_of(past.events, is_later_restart)) lost->of_node = false;
   }

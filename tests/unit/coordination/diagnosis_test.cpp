@@ -589,6 +589,17 @@ TEST_CASE("a lost node is the cause until the job has caught up") {
   CHECK(job.causes == Causes{"lost_node", ""});
 }
 
+TEST_CASE("a node that has returned is not blamed for a later outage") {
+  ThreeStages job;
+  job.run(15);
+  job.monitor.note({job.seen.now_ms, "node", "it does not answer", "f"});
+  job.run(10);
+  job.nodes.observe(job.seen.now_ms, "f", {});
+  job.seen.checkpoints.completed_ms = job.seen.now_ms;
+  job.seen.status = "restarting";
+  CHECK(job.run(1).cause != "lost_node");
+}
+
 TEST_CASE("a node's trouble does not hide a job's own") {
   Windowed job;
   std::string cause = "late_data";
