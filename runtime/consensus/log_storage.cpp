@@ -8,6 +8,7 @@
 
 #include <weir/consensus/configuration.hpp>
 #include <weir/state/big_endian.hpp>
+#include <weir/state/lmdb_pages.hpp>
 #include <weir/state/sealed_value.hpp>
 
 namespace weir {
@@ -132,10 +133,17 @@ std::uint64_t draw_id() {
   return id;
 }
 
-Error LogStorage::damaged(const std::string& what) const {
-  return {"the cluster's log in " + directory_.string() + " is damaged: " + what +
+namespace {
+
+/// A copy must not be restored, because the other members rely on what this one has acknowledged since.
+Error damaged_log(const fs::path& directory, const std::string& what) {
+  return {"the cluster's log in " + directory.string() + " is damaged: " + what +
           "; remove this member from the cluster, empty the directory and add it again, as a new member"};
 }
+
+}  // namespace
+
+Error LogStorage::damaged(const std::string& what) const { return damaged_log(directory_, what); }
 
 Result<std::unique_ptr<LogStorage>> LogStorage::open(const fs::path& directory) {
   std::error_code error;
@@ -151,7 +159,10 @@ Result<std::unique_ptr<LogStorage>> LogStorage::open(const fs::path& directory) 
     if (auto made = LmdbEnvironment::create(directory, lmdb_options(), "the cluster's log", identify); !made.ok()) return made.error();
   }
   auto environment = LmdbEnvironment::open(directory / "data.mdb", lmdb_options());
-  if (!environment.ok()) return environment.error();
+  if (!environment.ok()) {
+    const Error& why = environment.error();
+    return why.is(error_codes::kCorruptFile) ? damaged_log(directory, why.details->subject) : why;
+  }
   std::unique_ptr<LogStorage> storage(
       new LogStorage(directory, std::move(lock).value(), std::move(environment).value()));
   if (auto read = storage->read_identity(); !read.ok()) return read.error();

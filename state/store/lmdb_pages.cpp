@@ -299,8 +299,8 @@ std::optional<Meta> intact_meta(const DataFile& data, std::uint64_t number, std:
 }
 
 Error corrupt(const std::filesystem::path& file, const std::string& problem) {
-  return {file.string() + " is corrupt: " + problem +
-          "; restore the directory from a copy, or start from a savepoint in another one"};
+  return {file.string() + " is corrupt: " + problem + "; restore the directory from a copy, or start from a savepoint in another one",
+          ErrorDetails{.code = error_codes::kCorruptFile, .path = file.string(), .subject = problem}};
 }
 
 Error cannot_open(const std::filesystem::path& file, const std::string& why) {

@@ -11,9 +11,14 @@
 #include <string>
 #include <string_view>
 
+#include <weir/base/error_details.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
+
+namespace error_codes {
+inline constexpr ErrorCode kCorruptFile{"corrupt_file"};  // the subject describes the damage
+}
 
 /// Walks both trees of an LMDB 0.9 data file (format 1, no duplicates, no named databases) from its newest
 /// meta page. Fails with the first page that is not what its parent says: its number, kind, bounds, depth,

@@ -32,6 +32,14 @@ class ConsensusTest(hosts.HostsTest):
         second.kill()
         self.assert_counted(job)
 
+    def test_a_node_with_a_truncated_log_is_told_to_join_as_a_new_member(self):
+        (node,) = self.start_nodes(1)
+        node.kill()
+        with (node.data / "log/data.mdb").open("r+b") as log:
+            log.truncate(5000)
+        node.start()
+        self.await_line("as a new member", node)
+
     def test_a_leader_is_elected_while_all_syncs_are_slow(self):
         nodes = self.start_nodes(3)
         job = self.submit_counter()
