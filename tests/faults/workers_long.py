@@ -6,12 +6,14 @@ import os
 import signal
 import socket
 import subprocess
+import sys
 import unittest
 from pathlib import Path
 
 import hosts
 from harness import is_sanitized
 from network import SERVERS, address_of
+from socket_guard_test import GUARD
 
 FUNCTION = """
 import socket, threading, time
@@ -94,6 +96,18 @@ class UnsentData(hosts.HostsTest):
     def test_a_worker_dies_with_its_daemon(self):
         host = self.start_sender(1)
         host.process.kill()
+        self.await_silence(host)
+
+    def test_a_process_exits_before_its_first_retransmission(self):
+        host = self.add_host()
+        server = self.enterContext(socket.create_server((address_of(SERVERS), 0)))
+        sender = f"import socket; s = socket.create_connection({server.getsockname()}); input(); s.send(b'a'); s.send(b'b')"
+        command = [*host.launcher, sys.executable, "-c", sender]
+        with subprocess.Popen(command, env={**os.environ, "LD_PRELOAD": str(GUARD)}, stdin=subprocess.PIPE) as process:
+            self.enterContext(server.accept()[0])
+            self.connections, self.processes = set(self.queues(host)), {process.pid}
+            self.network.cut(host.number, SERVERS)
+            process.communicate(b"\n")
         self.await_silence(host)
 
     def test_a_job_is_cancelled(self):

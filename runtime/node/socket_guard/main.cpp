@@ -13,8 +13,8 @@
 
 #include <fcntl.h>
 #include <linux/sockios.h>
+#include <linux/tcp.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -58,7 +58,8 @@ bool awaits_acknowledgment(int socket) {
   socklen_t size = sizeof info;
   if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
   if (::ioctl(socket, SIOCOUTQ, &queued) != 0 || ::ioctl(socket, SIOCOUTQNSD, &never_sent) != 0) return false;
-  return queued > 0 && (never_sent == 0 || info.tcpi_retransmits > 0 || info.tcpi_probes > 1);
+  const bool fits_window = never_sent == 0 || static_cast<unsigned>(queued) <= info.tcpi_snd_wnd;  // Nagle's algorithm also holds data back
+  return queued > 0 && (fits_window || info.tcpi_retransmits > 0 || info.tcpi_probes > 1);
 }
 
 /// A closed socket cannot be reset later. Libraries close theirs when requests time out, so its retransmissions get a time limit.
