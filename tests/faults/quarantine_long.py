@@ -88,6 +88,19 @@ class QuarantineTest(hosts.HostsTest):
     def test_a_worker_that_is_blocked_by_another_mount_is_replaced(self):
         self.check_blocked_sink(share_data_disk=False)
 
+    def test_a_job_with_state_on_disk_leaves_a_full_disk(self):
+        full = self.start_nodes(3)[2]
+        script = """
+            CREATE TABLE texts (k BIGINT, v STRING) WITH ('connector' = 'datagen', 'rows-per-second' = '2000', 'fields.v.length' = '1000');
+            CREATE TABLE latest (k BIGINT, v STRING) WITH ('connector' = 'blackhole');
+            INSERT INTO latest SELECT k, LAST_VALUE(v) FROM texts GROUP BY k;"""
+        job = self.submit("latest", script, 3, "--state", "disk", "--state-memory", "16MiB")
+        self.await_progress(job)
+        full.disk.fill()
+        self.wait_until(lambda: self.job(job)["restarts"], "a restart")
+        self.await_progress(job)
+        self.assertNotIn(full, self.hosts_of(job))
+
     def test_a_one_way_cut_restarts_only_the_job_that_spans_it(self):
         job = self.start_on_three_nodes("--replication", "3")
         small = [self.submit_counter(f"small{number}", 1) for number in range(2)]

@@ -196,7 +196,7 @@ std::optional<TaskFailure> FaultResponse::pursue() {
   }
   if (!blocked || !has_attempt() || !has_room_without({*blocked})) return std::nullopt;
   quarantine().add({NodeFault::Kind::Stall, *blocked, 0, job_.id}, job_.now());
-  return TaskFailure{"", "", "the worker on " + job_.node_named(*blocked) + " is blocked by a disk that does not respond"};
+  return TaskFailure{"", "", "the worker on " + job_.node_named(*blocked) + " is blocked by a disk that is full or does not respond"};
 }
 
 /// True if the start of the attempt, the pending checkpoint or the sinks' last commit may depend on the node's worker.

@@ -41,8 +41,11 @@ void BlockedTasks::observe(ClusterNodeId node, const wire::TaskFigures& task) {
   std::uint64_t disk_ns = 0;
   for (const auto& op : task.chain) disk_ns += op.time.disk_ns;
   Run& run = tasks_[task.task];
+  constexpr Duration kReportInterval{500};
+  const bool lacks_space = std::ranges::any_of(task.chain, [](const auto& op) { return !op.full_disk.empty(); });
+  const Duration paused = lacks_space ? run.blocked + kReportInterval : Duration(0);
   if (run.node != node || run.busy_ns != task.busy_ns || disk_ns < run.disk_ns) run = {node, task.busy_ns, disk_ns};
-  run.blocked = std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(disk_ns - run.disk_ns));
+  run.blocked = std::max(paused, std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(disk_ns - run.disk_ns)));
   longest_ = std::max(longest_, run.blocked);
 }
 

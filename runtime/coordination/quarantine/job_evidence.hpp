@@ -47,8 +47,8 @@ class LocalErrors {
   ProcessingTime last_;
 };
 
-/// Finds a task that is blocked in file operations, by its own metrics. If tasks on several nodes are blocked, the file server is the
-/// cause. The deadline doubles after each verdict, so a job whose writes are slow everywhere stops moving.
+/// Finds a task that is blocked in file operations or waits for disk space, by its own metrics. If tasks on several nodes are blocked, the
+/// file server or the job is the cause. The deadline doubles after each verdict, so a job whose writes are slow everywhere stops moving.
 class BlockedTasks {
  public:
   void observe(ClusterNodeId node, const wire::TaskFigures& task);
