@@ -128,6 +128,14 @@ class QuarantineTest(hosts.HostsTest):
         self.assertEqual(self.job(stopped)["status"], "stopped")
         self.assert_counted(saved)
 
+    def test_a_job_without_restarts_stops_despite_a_full_replica_disk(self):
+        self.start_nodes(3, "--replication", "3")
+        job = self.submit_counter("counter", 3, "--max-failures", "1", interval="1h")
+        self.wait_until(lambda: self.job(job)["records_written"], "rows")
+        self.hosts[3].disk.fill()
+        self.weir("stop", str(job), "--wait")
+        self.assertTrue(self.published_lines("counter"))
+
     def test_only_the_workers_ports_are_cut(self):
         job = self.start_on_three_nodes()
         self.network.cut(2, 3, hosts.WORKER_PORTS)
