@@ -54,6 +54,13 @@ class QuarantineTest(hosts.HostsTest):
         self.wait_until(lambda: self.job(job)["restarts"], "a restart")
         self.assert_counted(job)
 
+    def test_a_node_with_a_hung_disk_refuses_uploads(self):
+        self.start_on_three_nodes()
+        self.hosts[3].disk.hang()
+        self.await_quarantine("hung_disk")
+        (self.folder / "other.sql").write_text((self.folder / "counter.sql").read_text().replace("out/counter", "out/other"))
+        self.assertIn("use another node", self.weir("submit", "other.sql", "--node", f"{self.hosts[3].address}:7071", status=None))
+
     def test_the_leaders_disk_hangs(self):
         job = self.start_on_three_nodes()
         leader = self.leader()

@@ -23,6 +23,7 @@ struct LocalView {
   std::map<std::string, Peer> peers = {};  // by address
   std::string leader = {};                 // its address; empty if none is reachable
   std::optional<ProcessingTime> lease = {};
+  bool is_disk_hung = false;
   ProcessingTime published = {};
   ProcessingTime led = {};  // when there last was a leader
 

@@ -211,6 +211,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   };
   http_options.routes.describe = [checking](const auto& bundle) { return describe_bundle(checking, bundle); };
   http_options.routes.ask = [&runtime](std::shared_ptr<AdminCall> call) { runtime->ask(std::move(call)); };
+  http_options.routes.is_disk_hung = [&] { return runtime->local_view().is_disk_hung; };
   http_options.routes.status = [&] { return node_status_of(self.node, runtime->local_view(), steady_now()); };
   http_options.routes.gather_logs = [&runtime](std::shared_ptr<LogCall> call) { runtime->gather_logs(std::move(call)); };
   http_options.routes.fetch_bundle = [&runtime](std::shared_ptr<BundleCall> call) { runtime->fetch_bundle(std::move(call)); };

@@ -31,6 +31,8 @@ HttpAnswer BundleRoutes::upload(const HttpCall& call) {
     return http_error(http::kTooLarge, "this node accepts bundles of at most " + std::to_string(options_.most_bundle_bytes) +
                                            " bytes, not " + std::to_string(call.head.body_bytes));
   }
+  if (options_.is_disk_hung && options_.is_disk_hung())
+    return try_again("this node's disk does not respond; use another node", kUploadRetry);
   if (!uploads_.try_acquire())
     return try_again("this node is already receiving its limit of " + std::to_string(options_.most_uploads) + " bundles; try again",
                      kUploadRetry);

@@ -58,6 +58,7 @@ struct HttpRoutesOptions {
   AskTasks ask_tasks = {};                       // for posted rows
   EntryStore* entries = nullptr;                 // outlives the routes; null in a standalone program
   std::function<api::NodeStatus()> status = {};  // this node's own view; none in a standalone program
+  std::function<bool()> is_disk_hung = {};
 
   /// A program has one job, and neither bundles nor other nodes.
   bool is_node() const { return bundles != nullptr; }
