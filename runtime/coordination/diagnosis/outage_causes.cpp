@@ -213,6 +213,11 @@ void add_node_faults(const JobObservation& job, const JobPast& past, Findings& f
   const std::int64_t loss_ends_ms = lost == findings.end() ? 0 : lost->began_ms.value_or(0) + kSameIncidentMs;
   if (!faults.empty() && faults.front().began_ms > loss_ends_ms) {
     faults.front().of_node = false;
+    if (lost != findings.end() && job.status != "waiting") {  // an earlier loss explains only a lack of slots
+      faults.front().level = std::min(faults.front().level, lost->level);
+      lost->level = Level::Warning;
+      lost->of_node = true;
+    }
     for (const Finding& other : findings) {
       const bool is_symptom =
           other.cause == Cause::Restarts || other.cause == Cause::FailingCheckpoints || other.cause == Cause::SlowCheckpoint;

@@ -589,6 +589,22 @@ TEST_CASE("a lost node is the cause until the job has caught up") {
   CHECK(job.causes == Causes{"lost_node", ""});
 }
 
+TEST_CASE("a new fault precedes a lost node from which the job has not caught up") {
+  ThreeStages job;
+  job.slow("score", 0.001, &StateTimes::blocking_ns);
+  job.run(60);
+  job.seen.status = "restarting";
+  job.run(1);
+  job.monitor.note({job.seen.now_ms, "node", "it does not answer", "f"});
+  job.run(1);
+  job.seen.status = "running";
+  job.vertices[0].backlog = 100'000;
+  job.begin_attempt();
+  REQUIRE(job.run(21).cause == "lost_node");
+  job.seen.faults = {{.cause = diagnosis::Cause::Quarantine, .level = diagnosis::Level::Warning, .began_ms = job.seen.now_ms, .hold = 0s}};
+  CHECK(job.run(1).cause == "quarantine");
+}
+
 TEST_CASE("a node that has returned is not blamed for a later outage") {
   ThreeStages job;
   job.run(15);
