@@ -356,7 +356,7 @@ class Node {
   }
 
   LocalView local_view() const {
-    LocalView view{.lease = workers_.lease(), .is_disk_hung = Duration(stores_.disk_report().pending_ms) >= kHungDiskLatency};
+    LocalView view{.lease = workers_.lease(), .is_disk_hung = stores_.is_disk_hung()};
     for (const auto& [address, name] : names_) view.peers[address] = {name};
     for (const auto& [node, member] : membership_.members())
       view.peers[member.node.node.address] = {member.node.node.name, member.node.voter};

@@ -43,6 +43,7 @@ class NodeStores {
   /// Probes the disk, unless this node is alone.
   void tick(ProcessingTime now);
   DiskReport disk_report() const { return others_->empty() ? DiskReport() : probe_.report(); }
+  bool is_disk_hung() const { return !others_->empty() && probe_.activity()->is_hung; }
 
  private:
   const caf::actor& store_of(JobId job);
