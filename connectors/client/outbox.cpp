@@ -5,6 +5,8 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/block_codec.hpp>
+#include <weir/connectors/refusals.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/lane_progress.hpp>
 #include <weir/dataflow/task_services.hpp>
@@ -52,6 +54,7 @@ void Outbox::add(StagedRows rows, CheckpointId checkpoint) {
 void Outbox::release(CheckpointId checkpoint) {
   const auto lock = thread_.lock_despite_failure();
   shared_.released = std::max(shared_.released, checkpoint);
+  if (progress_ != nullptr) progress_->on_complete(checkpoint);
   if (has_due()) thread_.notify();
 }
 
@@ -102,6 +105,7 @@ std::vector<RefusedRow> Outbox::take_refused() {
 
 Outbox::Snapshot Outbox::snapshot(CheckpointId checkpoint) {
   const auto lock = thread_.lock_despite_failure();
+  for (Entry& entry : entries_) entry.stored_in = checkpoint;
   for (Noted& noted : noted_) noted.needless_from = noted.needless_from.value_or(checkpoint);
   return {mapped(entries_, &Entry::staged), std::exchange(refused_, {}), published_,
           static_cast<std::size_t>(std::ranges::count(entries_, kHeld, &Entry::checkpoint))};
@@ -153,6 +157,12 @@ bool Outbox::replace_by_spilled(std::span<const SharedRows> pieces) {
   first->staged = std::make_shared<const StagedRows>(StagedRows{pieces.back()->place, {}, pieces.back()->layout, pieces.size()});
   entries_.erase(first + 1, first + std::ssize(pieces));
   return begins;
+}
+
+/// The refusals are among the oldest entries. Other tasks need them only if this task has already taken its snapshot with these entries.
+void Outbox::report_refusals(const std::string& lane, const std::vector<Refusal>& refusals) {
+  if (progress_ == nullptr || refusals.empty() || entries_.front().stored_in <= shared_.released) return;
+  progress_->add_note(lane, entries_.front().stored_in, compress_block(BlockCodec::Zstandard, note_of(refusals)));
 }
 
 void Outbox::remove_published(const LaneRange& range, std::vector<RefusedRow> refused) {

@@ -28,6 +28,14 @@ struct LanePlace {
 };
 WEIR_LAZY_RECORD(LanePlace, lane, generation, number);
 
+/// The beginning of a lane that the server has, although a checkpoint lists its rows as unpublished; see delivered_lanes.hpp.
+struct DeliveredLane {
+  std::string lane;
+  std::uint64_t number = 0;
+  std::vector<std::string> notes = {};  // of refused rows (refusals.hpp), compressed; each offset is relative to the row's own piece
+};
+WEIR_LAZY_RECORD(DeliveredLane, lane, number, notes);
+
 struct StagedRows {
   LanePlace place;
   std::string rows;
@@ -59,7 +67,7 @@ struct OutboxOptions {
   bool whole = false;                         // the rows of a checkpoint are published in one transaction
   std::vector<std::string> interrupted = {};  // the lanes that have held rows in the restored checkpoint
 
-  std::map<std::string, std::uint64_t> delivered = {};  // see delivered_lanes.hpp
+  std::map<std::string, DeliveredLane> delivered = {};
 };
 
 /// Its destructor does not wait for unpublished rows: a checkpoint has them.
@@ -115,8 +123,9 @@ class Outbox {
   struct Entry {
     SharedRows staged;
     CheckpointId checkpoint = 0;
-    bool kept = false;       // see keep_refusals()
-    bool divisible = false;  // a transaction may end after it, although its checkpoint has more rows
+    bool kept = false;           // see keep_refusals()
+    bool divisible = false;      // a transaction may end after it, although its checkpoint has more rows
+    CheckpointId stored_in = 0;  // the newest snapshot that has it
   };
   /// A parcel of this task's lane that has left rows out, which the server remembers.
   struct Noted {
@@ -137,6 +146,7 @@ class Outbox {
   void push(Entry entry);
   void divide_above(std::size_t limit_bytes);
   void assign_held(CheckpointId checkpoint);
+  void report_refusals(const std::string& lane, const std::vector<Refusal>& refusals);
   void remove_published(const LaneRange& range, std::vector<RefusedRow> refused);
 
   OutboxOptions options_;  // its lists belong to the thread

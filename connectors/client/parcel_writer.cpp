@@ -5,6 +5,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/connectors/block_codec.hpp>
 #include <weir/connectors/refusals.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/lane_progress.hpp>
@@ -16,6 +17,10 @@ constexpr Duration kLookAgain{50};  // at the marker of another task's lane, whi
 
 LaneRange lane_range_of(std::span<const SharedRows> pieces) {
   return {pieces.front()->place.lane, pieces.front()->after(), pieces.back()->place.number};
+}
+
+bool is_refusal_within(const Refusal& refusal, const LaneRange& range) {
+  return refusal.after >= range.after && refusal.after < range.number;
 }
 
 }  // namespace
@@ -125,21 +130,25 @@ std::optional<std::string> ParcelWriter::rows_of(Pieces pieces) const {
   return rows;
 }
 
+/// A publisher without markers claims to have reached every number.
+bool ParcelWriter::keeps_markers() const { return !publisher_->has_reached(options_.lane, INT64_MAX); }
+
 /// Returns the beginning of the range that the server is known to have. A publisher with markers finds that out by itself, and also
 /// knows which of the rows were refused.
-std::optional<LaneRange> ParcelWriter::skip_delivered(LaneRange range) {
+std::optional<ParcelWriter::Written> ParcelWriter::skip_delivered(LaneRange range) {
   const auto delivered = options_.delivered.find(range.lane);
-  if (delivered == options_.delivered.end() || delivered->second <= range.after) return std::nullopt;
-  const bool keeps_markers = !publisher_->has_reached(range.lane, INT64_MAX);
-  if (keeps_markers) return std::nullopt;
-  if (options_.errors == BadRows::Collect && range.number >= delivered->second)
-    warn(outbox_.sink_, "restored rows were already delivered; any that the server refused are missing from the stream of bad rows");
-  range.number = std::min(range.number, delivered->second);
-  return range;
+  if (delivered == options_.delivered.end() || delivered->second.number <= range.after || keeps_markers()) return std::nullopt;
+  range.number = std::min(range.number, delivered->second.number);
+  std::vector<Refusal> refusals;
+  for (const std::string& note : delivered->second.notes) {
+    std::ranges::copy_if(refusals_in(decompress_block(BlockCodec::Zstandard, note)), std::back_inserter(refusals),
+                         [&](const Refusal& refusal) { return is_refusal_within(refusal, range); });
+  }
+  return Written{range, refused_rows(std::move(refusals), {range.lane, range.after, range.number, {}})};
 }
 
 ParcelWriter::Written ParcelWriter::write_parcel(Pieces pieces) {
-  if (const auto skipped = skip_delivered(lane_range_of(pieces))) return {*skipped};
+  if (auto skipped = skip_delivered(lane_range_of(pieces))) return *std::move(skipped);
   Written written{lane_range_of(pieces)};
   LaneRange& range = written.range;
   std::optional<std::string> rows = rows_of(pieces);
@@ -153,20 +162,20 @@ ParcelWriter::Written ParcelWriter::write_parcel(Pieces pieces) {
   try {
     range.number = publisher_->publish(parcel);
   } catch (const RowRefused& refused) {
-    if (const auto found = refused_rows({refused.refusal()}, parcel); !found.empty()) fail_for(found.front());
+    if (const auto found = refused_rows({refused.refusal()}, parcel).rows; !found.empty()) fail_for(found.front());
     throw;
   }
   WEIR_CHECK(pieces.front()->is_within(range), "a publisher neither wrote nor found the rows after", parcel.after);
   std::vector<Refusal> refusals = publisher_->take_refusals();
-  std::erase_if(refusals, [&](const Refusal& refusal) { return refusal.after < parcel.after || refusal.after >= range.number; });
+  std::erase_if(refusals, [&](const Refusal& refusal) { return !is_refusal_within(refusal, range); });
   if (!refusals.empty()) written.refused = refused_rows(std::move(refusals), parcel);
   // A restore may have to report rejected rows again, so their spilled parcel stays for as long as their note.
-  if (pieces.front()->spilled > 0 && written.refused.empty()) session_->drop_spilled(lane_range_of(pieces));
+  if (pieces.front()->spilled > 0 && written.refused.rows.empty()) session_->drop_spilled(lane_range_of(pieces));
   return written;
 }
 
 /// Omits a row that is not among the staged ones of its lane, because it came after the restored checkpoint.
-std::vector<RefusedRow> ParcelWriter::refused_rows(std::vector<Refusal> refusals, const Parcel& parcel) const {
+ParcelWriter::Refused ParcelWriter::refused_rows(std::vector<Refusal> refusals, const Parcel& parcel) const {
   std::ranges::sort(refusals, {}, [](const Refusal& refusal) { return std::pair(refusal.after, refusal.offset); });
   std::vector<SharedRows> staged = outbox_.unpublished();
   std::erase_if(staged, [&](const SharedRows& piece) { return piece->place.lane != parcel.lane || piece->place.number <= parcel.after; });
@@ -177,15 +186,16 @@ std::vector<RefusedRow> ParcelWriter::refused_rows(std::vector<Refusal> refusals
     if (fetched.first != piece) fetched = {piece, rows_of({&piece, 1}).value_or("")};
     return fetched.second;
   };
-  std::vector<RefusedRow> refused;
+  Refused refused;
   for (const Refusal& refusal : refusals) {
     std::uint64_t offset = refusal.offset;
     for (const SharedRows& piece : staged) {
       if (piece->place.number <= refusal.after) continue;
       const std::string_view rows = bytes_of(piece);
       if (offset < rows.size() || piece->spilled > 0) {
-        refused.push_back({options_.place, refusal.column, refusal.reason});
-        if (options_.describe && offset < rows.size()) refused.back().text = options_.describe(rows.substr(offset), piece->layout);
+        refused.places.push_back({piece->after(), offset, refusal.column, refusal.reason});
+        refused.rows.push_back({options_.place, refusal.column, refusal.reason});
+        if (options_.describe && offset < rows.size()) refused.rows.back().text = options_.describe(rows.substr(offset), piece->layout);
         break;
       }
       offset -= rows.size();
@@ -197,8 +207,8 @@ std::vector<RefusedRow> ParcelWriter::refused_rows(std::vector<Refusal> refusals
 /// An attempt that was interrupted has spilled more rows than its last checkpoint refers to.
 void ParcelWriter::drop_obsolete_spills() {
   for (const LaneRange& range : settled_) session_->drop_spilled(range);
-  drops_interrupted_ =
-      due_.back()->place.lane == options_.lane && std::ranges::all_of(written_, [](const Written& one) { return one.refused.empty(); });
+  drops_interrupted_ = due_.back()->place.lane == options_.lane &&
+                       std::ranges::all_of(written_, [](const Written& one) { return one.refused.rows.empty(); });
   if (!drops_interrupted_) return;
   for (const std::string& lane : options_.interrupted) session_->drop_spilled({lane, 0, INT64_MAX});
 }
@@ -206,7 +216,10 @@ void ParcelWriter::drop_obsolete_spills() {
 void ParcelWriter::remove_published() {
   std::erase_if(outbox_.noted_,
                 [&](const Outbox::Noted& noted) { return std::ranges::count(settled_, noted.range.after, &LaneRange::after) > 0; });
-  for (Written& written : std::exchange(written_, {})) outbox_.remove_published(written.range, std::move(written.refused));
+  for (Written& written : std::exchange(written_, {})) {
+    if (session_ == nullptr) outbox_.report_refusals(written.range.lane, written.refused.places);  // a database keeps its own notes
+    outbox_.remove_published(written.range, std::move(written.refused.rows));
+  }
   if (std::exchange(drops_interrupted_, false)) options_.interrupted.clear();
   due_.clear();
   settled_.clear();

@@ -34,17 +34,22 @@ class ParcelWriter {
  private:
   using Pieces = std::span<const SharedRows>;
 
+  struct Refused {
+    std::vector<RefusedRow> rows = {};
+    std::vector<Refusal> places = {};  // of the same rows, each relative to its own piece
+  };
   struct Written {
     LaneRange range;  // up to the lane's marker
-    std::vector<RefusedRow> refused = {};
+    Refused refused = {};
   };
 
   bool await_answer(const LanePlace& end);
   Pieces next_parcel(Pieces pieces) const;
   std::optional<std::string> rows_of(Pieces pieces) const;
-  std::optional<LaneRange> skip_delivered(LaneRange range);
+  bool keeps_markers() const;
+  std::optional<Written> skip_delivered(LaneRange range);
   Written write_parcel(Pieces pieces);
-  std::vector<RefusedRow> refused_rows(std::vector<Refusal> refusals, const Parcel& parcel) const;
+  Refused refused_rows(std::vector<Refusal> refusals, const Parcel& parcel) const;
   void drop_obsolete_spills();
 
   Outbox& outbox_;

@@ -15,6 +15,16 @@ void LaneProgress::set_published(const std::string& lane, std::uint64_t number) 
   own_[lane].published = number;
 }
 
+void LaneProgress::add_note(const std::string& lane, CheckpointId checkpoint, std::string note) {
+  const std::lock_guard lock(mutex_);
+  own_[lane].notes.emplace(checkpoint, std::move(note));
+}
+
+void LaneProgress::on_complete(CheckpointId checkpoint) {
+  const std::lock_guard lock(mutex_);
+  for (auto& [lane, own] : own_) own.notes.erase(own.notes.begin(), own.notes.upper_bound(checkpoint));
+}
+
 void LaneProgress::ask(const std::string& lane, std::uint64_t number) {
   const std::lock_guard lock(mutex_);
   if (answers_[lane] < number) unsent_.wanted[lane] = number;
@@ -26,10 +36,18 @@ bool LaneProgress::has_reached(const std::string& lane, std::uint64_t number) co
   return answer != answers_.end() && answer->second >= number;
 }
 
+std::vector<std::string> LaneProgress::received_notes(const std::string& lane) const {
+  const std::lock_guard lock(mutex_);
+  const auto notes = received_notes_.find(lane);
+  return notes != received_notes_.end() ? notes->second : std::vector<std::string>();
+}
+
 void LaneProgress::receive(const LaneNotice& notice, ProcessingTime now) {
   const std::lock_guard lock(mutex_);
   for (const auto& [lane, number] : notice.published) {
-    if (restored_.contains(lane)) answers_[lane] = std::max(answers_[lane], number);
+    if (!restored_.contains(lane) || number <= answers_[lane]) continue;
+    answers_[lane] = number;
+    if (notice.notes.contains(lane)) received_notes_[lane] = notice.notes.at(lane);
   }
   for (const auto& [lane, number] : notice.wanted) {
     if (notice.attempt < unsent_.attempt && !restored_.contains(lane)) unsent_.published[lane] = number;
@@ -44,6 +62,7 @@ LaneNotice LaneProgress::take_notice(ProcessingTime now) {
   for (auto& [lane, own] : own_) {
     if (own.wanted == 0 || own.published < own.wanted) continue;
     unsent_.published[lane] = own.published;
+    for (const auto& [checkpoint, note] : own.notes) unsent_.notes[lane].push_back(note);
     own.wanted = 0;
     own.quiet_until = now + kAnswerInterval;
   }

@@ -7,6 +7,8 @@
 //
 // The job only relays. A notice can be lost when the leader changes, so a waiting task repeats its question. A live change can
 // replace the lane's task while the waiting task stays. A later task then answers for the lanes that its checkpoint no longer has.
+//
+// An answer carries the sink's notes on rows that were published while a checkpoint in progress still has them as unpublished.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +16,10 @@
 #include <mutex>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <weir/base/time.hpp>
+#include <weir/dataflow/element.hpp>
 #include <weir/record/record.hpp>
 
 namespace weir {
@@ -25,10 +29,11 @@ struct LaneNotice {
   std::uint64_t attempt = 0;  // in which the sender was started
   std::map<std::string, std::uint64_t> wanted = {};
   std::map<std::string, std::uint64_t> published = {};
+  std::map<std::string, std::vector<std::string>> notes = {};
 
   bool empty() const { return wanted.empty() && published.empty(); }
 };
-WEIR_LAZY_RECORD(LaneNotice, sink, attempt, wanted, published);
+WEIR_LAZY_RECORD(LaneNotice, sink, attempt, wanted, published, notes);
 
 /// One task's side of the protocol, for one sink. Any thread.
 class LaneProgress {
@@ -48,9 +53,13 @@ class LaneProgress {
   void add_restored(const std::string& lane);
   /// Records the progress of a lane of this task, beginning with 0.
   void set_published(const std::string& lane, std::uint64_t number);
+  /// Call it before set_published(). The note is part of all answers until the checkpoint or a later one is complete.
+  void add_note(const std::string& lane, CheckpointId checkpoint, std::string note);
+  void on_complete(CheckpointId checkpoint);
   /// Does nothing if the answer has arrived.
   void ask(const std::string& lane, std::uint64_t number);
   bool has_reached(const std::string& lane, std::uint64_t number) const;
+  std::vector<std::string> received_notes(const std::string& lane) const;
 
   // For the task's actor.
   void receive(const LaneNotice& notice, ProcessingTime now);
@@ -62,6 +71,7 @@ class LaneProgress {
     std::uint64_t published = 0;
     std::uint64_t wanted = 0;  // 0 if no question is pending
     ProcessingTime quiet_until = {};
+    std::multimap<CheckpointId, std::string> notes = {};
   };
 
   const Role role_;
@@ -69,6 +79,7 @@ class LaneProgress {
   std::map<std::string, OwnLane> own_;
   std::set<std::string> restored_;
   std::map<std::string, std::uint64_t> answers_;
+  std::map<std::string, std::vector<std::string>> received_notes_;
   LaneNotice unsent_;
 };
 

@@ -4,6 +4,7 @@
 import http.server
 import json
 import os
+import re
 import signal
 import threading
 import unittest
@@ -21,10 +22,12 @@ class Endpoint(http.server.BaseHTTPRequestHandler):
         gate = self.server.gate
         self.server.callers.append(self.client_address[0])
         is_accepted = gate is not None and gate.wait(SECONDS)
+        if is_accepted and self.server.invalid_row in rows:
+            return self.send_error(400)
         if is_accepted:
             self.server.latest.update((row["k"], row["nth"]) for row in rows)
         self.send_response(200 if is_accepted else 503)
-        self.end_headers()
+        return self.end_headers()
 
     def log_message(self, *_):
         pass
@@ -35,6 +38,7 @@ class RestoredRows(hosts.HostsTest):
         super().setUp()
         self.server = self.enterContext(http.server.ThreadingHTTPServer((address_of(SERVERS), 0), Endpoint))
         self.server.gate, self.server.callers, self.server.latest = None, [], {}
+        self.server.invalid_row = None
         threading.Thread(target=self.server.serve_forever).start()
         self.addCleanup(self.server.shutdown)
         (self.folder / "in").mkdir()
@@ -44,7 +48,7 @@ class RestoredRows(hosts.HostsTest):
             CREATE TABLE events (k INT, seen AS PROCTIME()) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/in',
               'format' = 'csv', 'source.monitor-interval' = '100 ms', 'scan.parallelism' = '1');
             CREATE TABLE counts (k INT, nth BIGINT) WITH ('connector' = 'http', 'format' = 'json', 'http.sink.publish' = 'immediately',
-              'url' = 'http://{address_of(SERVERS)}:{self.server.server_port}/');
+              'sink.errors' = 'skip', 'url' = 'http://{address_of(SERVERS)}:{self.server.server_port}/');
             INSERT INTO counts SELECT k, COUNT(*) OVER (PARTITION BY k ORDER BY seen) FROM events;"""
         self.submit("counts", script, parallelism, interval="1h")
 
@@ -84,6 +88,7 @@ class RestoredRows(hosts.HostsTest):
         self.assert_final_counts()
 
     def test_the_lane_is_published_between_the_snapshots_of_two_tasks(self):
+        self.server.invalid_row = {"k": 17, "nth": 1}
         self.rescale_with_unsent_rows()
         holder = self.host_of_restored_lane()
         source = next(host for host in self.hosts.values() if host.name == self.tasks()[0]["node"])
@@ -96,8 +101,10 @@ class RestoredRows(hosts.HostsTest):
         self.wait_until(lambda: sum(self.server.latest.values()) == 2 * KEYS, "all rows")
         self.network.heal()
         self.wait_until((self.folder / "saved/data.mdb").exists, "the savepoint")
+        self.wait_until(lambda: "1 bad row" in self.weir("logs", "counts"), "the refusal")
         late.signal(signal.SIGKILL, late.workers())
         self.wait_until(lambda: (job := self.job(1))["restarts"] and job["status"] == "running", "the restart")
+        self.wait_until(lambda: len(re.findall("1 bad row .*17", self.weir("logs", "counts"))) == 2, "the refusal in both attempts")
         self.assert_final_counts()
 
     @unittest.skipUnless(os.environ.get("WEIR_PREVIOUS"), "needs the binary of the previous release in WEIR_PREVIOUS")

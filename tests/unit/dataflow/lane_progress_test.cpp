@@ -61,3 +61,14 @@ TEST_CASE_FIXTURE(RestoredTasks, "only a task from a later checkpoint without th
     CHECK(is_released_by(*task) == (task == &later));
   }
 }
+
+TEST_CASE_FIXTURE(RestoredTasks, "an answer carries the notes for checkpoints that are still in progress") {
+  holder.add_note("old", 4, "obsolete");
+  holder.add_note("old", 5, "first");
+  holder.add_note("old", 5, "second");
+  holder.set_published("old", 7);
+  holder.on_complete(4);
+  ask(holder);
+  REQUIRE(is_released_by(holder));
+  CHECK(waiter.received_notes("old") == std::vector<std::string>{"first", "second"});
+}
