@@ -27,8 +27,10 @@ void TakeOver::ask() {
 }
 
 void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
+  // A worker that has lost a link does not know that the other node is down.
   const auto said = [&](const TaskFailure& failure) {
-    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + describe(failure) + away(),
+    give_up("during the leader change, the worker on " + job_.node_named(from) + " reported: " + describe(failure) +
+                nodes_missing_from(job_.environment.nodes_up()),
             failure.details);
   };
   message::on<wire::WorkerReport>(packet, [&](const auto& m) { on_report(from, m); });
@@ -41,12 +43,11 @@ void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
   });
 }
 
-/// Lists the attempt's nodes that are down, because a worker that lost a link does not know that the other node is gone.
-std::string TakeOver::away() const {
-  const std::set<ClusterNodeId> up = job_.environment.nodes_up();
+/// Lists the attempt's other nodes, for the end of a message.
+std::string TakeOver::nodes_missing_from(const std::set<ClusterNodeId>& available) const {
   std::string names;
   for (const AttemptWorker& worker : job_.workers) {
-    if (!up.contains(worker.node)) names += (names.empty() ? "" : ", ") + job_.node_named(worker.node);
+    if (!available.contains(worker.node)) names += (names.empty() ? "" : ", ") + job_.node_named(worker.node);
   }
   return names.empty() ? "" : "; unavailable: " + names;
 }
@@ -92,7 +93,7 @@ void TakeOver::give_up(const std::string& why, const SharedErrorDetails& details
 
 bool TakeOver::decide() {
   if (job_.runs()) return true;
-  if (deadline_ <= job_.now()) give_up("not all of its nodes have reconnected" + away());
+  if (deadline_ <= job_.now()) give_up("not all of its nodes have reconnected" + nodes_missing_from(running_));
   if (given_up_ && job_.workers.all_gone()) return true;
   if (job_.now() < deadline_) return false;
   const auto may_run = [&](const AttemptWorker& worker) { return !worker.gone && job_.environment.may_hold_lease(worker.node); };

@@ -27,7 +27,7 @@ class TakeOver {
 
  private:
   void on_report(ClusterNodeId from, const wire::WorkerReport& report);
-  std::string away() const;
+  std::string nodes_missing_from(const std::set<ClusterNodeId>& available) const;
 
   JobRunContext& job_;
   ClusterChange& change_;
