@@ -33,7 +33,7 @@ void name_root_cause(Finding& finding, const Error& failure, const std::string& 
         effect + ": " + (finding.place.vertex ? phrase::name(finding.place.operator_name) : "a worker") + " has reached the memory limit";
     finding.advice =
         "Give state a time to live or a window, use --state disk or lower --state-memory, spread the state over more nodes, or raise "
-        "--worker-memory.";
+        "--worker-memory if it is set.";
   } else if (is_full_disk(failure.details)) {
     finding.cause = Cause::FullDisk;
     finding.sentence = effect + ": " + disk_of_path(failure.details->path) + " is full";
