@@ -47,7 +47,7 @@ void ClusterSavepoints::on_written(const wire::SavepointWritten& written) {
 }
 
 void ClusterSavepoints::failed(const std::string& why) {
-  if (++failures_ >= std::max(job_.record().spec.restart.attempts, RestartOptions().attempts)) log_outcome(why);
+  if (++failures_ >= storage_attempts(job_.record().spec.restart)) log_outcome(why);
   else try_later();
 }
 

@@ -234,8 +234,8 @@ void JobSupervisor::give_up(CheckpointId checkpoint, const std::string& why, Pro
     last_checkpoint_ = 0;
     constexpr Duration kUnreachableDelay{500};  // the leader locates a failed link within a few seconds
     const bool counts = !details.is(error_codes::kReplicaUnreachable);
-    const auto tries = std::max(options_.restart.attempts, RestartOptions().attempts);  // the first failure only reveals a bad disk
-    if (counts && ++last_failures_ >= tries) return fail("the last checkpoint cannot be stored: " + why, details);
+    if (counts && ++last_failures_ >= storage_attempts(options_.restart))
+      return fail("the last checkpoint cannot be stored: " + why, details);
     retry_at_ = now + (counts ? options_.restart.first_delay : kUnreachableDelay);
   }
   end_if_due(now);

@@ -42,6 +42,9 @@ struct SupervisorOptions {
   enum class Keeps : std::uint8_t { Checkpoints, Nothing } keeps = Keeps::Checkpoints;
 };
 
+/// How often a final checkpoint or a savepoint is tried. The first failure only reveals a bad disk, so a low limit does not apply.
+inline std::uint32_t storage_attempts(const RestartOptions& restart) { return std::max(restart.attempts, RestartOptions().attempts); }
+
 namespace effect {
 
 /// Find what to continue from, and deploy all tasks with it: answered by restored() and a ready() for each.
