@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Only the leader declares nodes dead, and it waits until their workers are gone."""
 
+import json
+
 import hosts
 
 
@@ -55,6 +57,32 @@ class Membership(hosts.HostsTest):
         self.network.heal()
         self.await_all_nodes()
         self.assert_counted(job)
+
+    def test_a_job_checkpoints_although_no_leader_lasts_for_its_interval(self):
+        self.start_nodes(3, slots=0)
+        self.start_nodes(2, "--coordinator", "false")
+        job = self.submit_counter(interval="20s")
+        self.wait_until(lambda: "newest_checkpoint" in self.job(job), "the first checkpoint")
+        first = self.job(job)["newest_checkpoint"]["id"]
+
+        def has_checkpoint_under_next_leader():
+            leader = self.leader()
+            leader.kill()
+            leader.start()
+            self.await_all_nodes()
+            self.wait_until(lambda: self.job(job)["status"] == "running", "the takeover")
+            self.wait_until(lambda: "in_progress" not in self.answer(f"jobs/{job}/checkpoints"), "the end of a due checkpoint")
+            return self.job(job)["newest_checkpoint"]["id"] > first
+
+        self.wait_until(has_checkpoint_under_next_leader, "another checkpoint")
+
+    def test_a_node_without_a_vote_shows_no_leader_after_its_lease(self):
+        _, *followers = self.start_nodes(3)
+        [worker] = self.start_nodes(1, "--coordinator", "false")
+        for host in followers:
+            host.kill()
+        self.wait_until(lambda: json.loads(worker.get("/api/v1/node")[1]).get("lease_ms") == 0, "the end of the lease")
+        self.assertRegex(worker.get("/metrics")[1], r"weir_local_has_leader\{.*\} 0")
 
     def test_a_stopped_job_has_no_worker_on_an_isolated_node(self):
         job, _, follower = self.start_job_on_three_nodes()
