@@ -213,6 +213,24 @@ class QuarantineTest(hosts.HostsTest):
         self.assertRegex(self.job(job)["message"], "^operator .* Read-only file system$")
         self.assertNotIn("quarantined", self.weir("nodes"))
 
+    def test_the_replicas_on_a_failing_disk_are_replaced(self):
+        [leader] = self.start_nodes(1)
+        second, third = self.start_nodes(2, "--coordinator", "false")
+        script = """
+            CREATE TABLE texts (k BIGINT, v STRING) WITH ('connector' = 'datagen', 'rows-per-second' = '8000', 'fields.v.length' = '1000');
+            CREATE TABLE latest (k BIGINT, v STRING) WITH ('connector' = 'blackhole');
+            INSERT INTO latest SELECT k, LAST_VALUE(v) FROM texts GROUP BY k;"""
+        job = self.submit("latest", script, 3, "--state", "disk", "--state-memory", "16MiB")
+        self.wait_until(lambda: self.job(job).get("records_written", 0) > 50_000, "large state")
+        self.weir("pause", str(job))
+        self.await_progress(job)
+        subprocess.run(["mount", "-o", "bind,ro", third.data / "jobs", third.data / "jobs"], check=True)
+        self.await_quarantine("failing_disk")
+        self.wait_until(lambda: "fully replicated again" in leader.log.read_text(), "the repair")
+        second.kill()
+        third.kill()
+        self.await_progress(job)
+
 
 if __name__ == "__main__":
     hosts.main()

@@ -4,6 +4,7 @@
 
 #include <weir/actors/part_names.hpp>
 #include <weir/base/text.hpp>
+#include <weir/coordination/fault_findings.hpp>
 #include <weir/coordination/protocol.hpp>
 #include <weir/state/part_list.hpp>
 #include <weir/wire/list_messages.hpp>
@@ -23,6 +24,15 @@ std::vector<PartReference> members_of(const wire::ListsCopied& copied) {
     if (auto members = decode_part_list(list.id, list.bytes)) std::ranges::move(*members, std::back_inserter(all));
   }
   return all;
+}
+
+/// Returns the nodes whose replicas count, or all nodes if no disk is sound.
+std::set<ClusterNodeId> with_sound_disks(const std::set<ClusterNodeId>& nodes, const Quarantine& quarantine) {
+  std::set<ClusterNodeId> sound = nodes;
+  for (const NodeFault& fault : quarantine.faults(0)) {
+    if (diagnosis::endangers_replicas(fault)) sound.erase(fault.node);
+  }
+  return sound.empty() ? nodes : sound;
 }
 
 }  // namespace
@@ -58,7 +68,7 @@ void CopyRepair::count() {
   stage_ = Stage::Counting;
   ++round_;
   census_ = {.manifest = job_.record().manifests.front(),
-             .staying = job_.environment.quarantine().responsive(job_.staying()),
+             .staying = with_sound_disks(job_.staying(), job_.environment.quarantine()),
              .usable = job_.usable(),
              .copies = job_.replication(),
              .zones = job_.environment.zones()};

@@ -21,13 +21,12 @@ void FaultResponse::on_quarantine(const Quarantine::Change& change) {
   const NodeFault& fault = change.fault;
   if (fault.job != 0 && fault.job != job_.id) return;
   due_ = job_.now();
-  const bool moves_replicas = fault.job == 0 || fault.kind == NodeFault::Kind::Store;
+  const bool moves_replicas = fault.job == 0 || fault.kind == NodeFault::Kind::Store || fault.kind == NodeFault::Kind::Flapping;
   if (change.is_readmitted) {
     if (moves_replicas) copies_.doubt();  // there may have been too few nodes for all replicas
     return;
   }
-  const bool is_stalled = fault.kind == NodeFault::Kind::HungDisk || fault.kind == NodeFault::Kind::SlowDisk;
-  if (is_stalled) copies_.doubt();
+  if (diagnosis::endangers_replicas(fault)) copies_.doubt();
   if (fault.kind == NodeFault::Kind::HungDisk) change_.on_node_lost(fault.node);
   if (!is_affected_by(fault)) return;
   recent_.add(fault, job_.environment.wall_clock_ms());

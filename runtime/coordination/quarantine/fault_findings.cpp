@@ -80,4 +80,6 @@ std::string_view quarantine_word(const NodeFault& fault) {
   }
 }
 
+bool endangers_replicas(const NodeFault& fault) { return fault.is_of_disk() && !is_full_disk(fault.error.details); }
+
 }  // namespace weir::diagnosis

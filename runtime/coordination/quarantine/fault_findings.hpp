@@ -12,5 +12,7 @@ Finding quarantine_finding(const NodeFault& fault, const ClusterState& state);
 Finding readmission_finding(const NodeFault& fault, const ClusterState& state);
 /// Returns the value of api::NodeInfo::quarantine for a fault that applies to all jobs.
 std::string_view quarantine_word(const NodeFault& fault);
+/// Whether the replicas on the node may be unreadable. Those on a disk that is merely full are not.
+bool endangers_replicas(const NodeFault& fault);
 
 }  // namespace weir::diagnosis
