@@ -180,7 +180,7 @@ void ClusterChange::log_end(const command::EndChange& end) {
 Result<std::uint64_t> ClusterChange::prepare(Handover::Copying copying) {
   const auto slots = is_last_switch() ? would_take(change_.step) : find_slots(new_plan());
   if (!slots) return slots.error();
-  prepared_ = Prepared{job_.supervisor.reserve_attempt(), *slots};
+  prepared_ = Prepared{job_.supervisor.reserve_attempt(), *slots, job_.now()};
   wire::StartWorker start = job_.start_message(new_plan());
   start.ahead = true;
   start.within = copying == Handover::Copying::Ahead && !change_.step.is_upgrade() ? job_.attempt : 0;
@@ -232,8 +232,22 @@ void ClusterChange::on_packet(ClusterNodeId from, const message::Packet& packet)
   });
   message::on<wire::TaskFailed>(packet,
                                 [&](const auto& m) { driver_.failed(describe({m.operator_name, m.position, m.message}), Code, now); });
-  message::on<wire::WorkerGone>(
-      packet, [&](const auto& m) { driver_.failed("a worker ended: " + m.how, m.crashed && !backfills() ? Code : Passing, now); });
+  message::on<wire::WorkerGone>(packet, [&](const auto& m) { on_gone(from, m); });
+}
+
+/// If the running code does not start on an additional node, the next try prefers other nodes.
+void ClusterChange::on_gone(ClusterNodeId from, const wire::WorkerGone& gone) {
+  using enum ChangeDriver::Cause;
+  const bool is_failed_start = !gone.crashed && !gone.expected && !prepared_->up.contains(from);
+  if (is_failed_start && !change_.step.is_upgrade() && job_.workers.on(from) == nullptr)
+    job_.environment.quarantine().add({NodeFault::Kind::Start, from, 0, job_.id, {gone.how}}, job_.now());
+  const std::string place = is_failed_start && job_.environment.state().nodes().size() > 1 ? " (on " + job_.node_named(from) + ")" : "";
+  driver_.failed("a worker ended: " + gone.how + place, gone.crashed && !backfills() ? Code : Passing, job_.now());
+}
+
+Duration ClusterChange::waited_for(ClusterNodeId node) const {
+  const bool waits = prepared_ && std::ranges::count(prepared_->slots, node) > 0 && !prepared_->up.contains(node);
+  return waits ? job_.now() - prepared_->began : Duration(0);
 }
 
 void ClusterChange::on_up(ClusterNodeId from, const wire::WorkerUp& up) {

@@ -34,6 +34,8 @@ class ClusterChange final : private ChangeEnvironment {
   bool tries_revival() const { return tried() != 0 && (change_.step.revives || backfills()); }
   /// True if the workers of that attempt were started in advance, and have not taken over yet.
   bool is_prepared(std::uint64_t attempt) const { return prepared_ && prepared_->attempt == attempt; }
+  /// Returns for how long the change has waited for the node's prepared worker to start, or 0 if it is not waiting.
+  Duration waited_for(ClusterNodeId node) const;
   bool switches() const { return driver_.stage() == Stage::Switching; }
   std::optional<ProcessingTime> next_event() const { return backfills() ? backfill_->next_event() : driver_.next_event(); }
   Result<std::vector<ClusterNodeId>> would_take(const PlanStep& step) const;
@@ -67,6 +69,7 @@ class ClusterChange final : private ChangeEnvironment {
   struct Prepared {
     std::uint64_t attempt = 0;
     std::vector<ClusterNodeId> slots;
+    ProcessingTime began;
     AttemptWorkers workers{slots};
     std::map<ClusterNodeId, wire::WorkerUp> up = {};
     std::vector<ClusterNodeId> node_of_task = {};           // set once all workers are up
@@ -96,6 +99,7 @@ class ClusterChange final : private ChangeEnvironment {
   std::map<ClusterNodeId, wire::Deploy> deployments() const;
   void log_end(const command::EndChange& end);
   void on_up(ClusterNodeId from, const wire::WorkerUp& up);
+  void on_gone(ClusterNodeId from, const wire::WorkerGone& gone);
   void start_shadow();
   void take_from_shadow(ClusterNodeId from, const message::Packet& packet);
 

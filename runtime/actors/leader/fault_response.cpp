@@ -162,7 +162,7 @@ bool FaultResponse::is_failed_start(ClusterNodeId node, ClusterChange::FailedBy 
   return by == ClusterChange::FailedBy::Environment || job_.record().newest_checkpoint() != 0;
 }
 
-bool FaultResponse::retries_elsewhere(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) {
+bool FaultResponse::blame(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) {
   if (node == 0 || !has_attempt()) return false;
   const bool is_of_file = failure.details->error_number && !failure.details->path.empty();
   if (!is_of_file && !is_failed_start(node, by, failure)) return false;
@@ -178,6 +178,11 @@ bool FaultResponse::retries_elsewhere(ClusterNodeId node, ClusterChange::FailedB
   }
   for (const ClusterNodeId failed : local_errors_.nodes())
     quarantine().add({kind, failed, 0, job_.id, {failure.message, failure.details}}, job_.now());
+  return true;
+}
+
+bool FaultResponse::retries_elsewhere(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure) {
+  if (!blame(node, by, failure)) return false;
   job_.supervisor.lost({"", "", "on " + job_.node_named(node) + ", " + describe(failure), TaskFailure::Remedy::Restart, failure.details},
                        job_.now());
   return true;
@@ -188,6 +193,7 @@ std::optional<TaskFailure> FaultResponse::pursue() {
   std::optional<ClusterNodeId> blocked = blocked_.take_verdict();
   if (due_ && *due_ <= job_.now()) {
     if (!blocked) blocked = blocked_node();
+    limit_preparation();
     probe_mounts();
     show_findings();
     const bool is_idle = quarantine().empty() && recent_.empty();
@@ -215,6 +221,14 @@ std::optional<ClusterNodeId> FaultResponse::blocked_node() {
     if (waited_[fault.node] > kWaitForHungNode) return fault.node;
   }
   return std::nullopt;
+}
+
+/// A change uses a node with a hung disk if the others have no room. That node may be unable to store the new bundle.
+void FaultResponse::limit_preparation() {
+  for (const NodeFault& fault : quarantine().faults(0)) {
+    if (fault.kind != NodeFault::Kind::HungDisk || !fault.is_present || change_.waited_for(fault.node) <= kWaitForHungNode) continue;
+    change_.driver().failed(diagnosis::quarantine_finding(fault, job_.environment.state()).sentence, ChangeDriver::Cause::Passing, job_.now());
+  }
 }
 
 void FaultResponse::probe_mounts() {

@@ -30,6 +30,8 @@ class FaultResponse {
   void on_adopted() { wants_checkpoint_ = is_checkpoint_overdue(); }
   /// Shows the reason for a restart in the diagnosis, until shortly after the job runs again.
   void explain_restart(ClusterNodeId node, const std::string& why);
+  /// Records a file error or a failed start. Returns true if the node is quarantined for it.
+  bool blame(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure);
   /// Returns true if the failure is blamed on the node, and the job restarts on other nodes.
   bool retries_elsewhere(ClusterNodeId node, ClusterChange::FailedBy by, const TaskFailure& failure);
 
@@ -47,6 +49,7 @@ class FaultResponse {
   bool waits_for(ClusterNodeId node) const;
   std::optional<ClusterNodeId> blocked_node();
   void find_silent_worker();
+  void limit_preparation();
   void probe_mounts();
   void show_findings();
 

@@ -204,6 +204,8 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 void JobRun::failed(FailedBy by, const TaskFailure& failure, ClusterNodeId node) {
   if (take_over_) return take_over_->give_up(describe(failure), failure.details);
   change_.follow_log();  // a change's checkpoint may be in the log although this leader saw the proposal fail
+  // The failure undoes such a change, but its code has run before. The next change should avoid the node.
+  if (change_.tried() != 0 && !change_.tries_upgrade() && !change_.tries_revival()) faults_.blame(node, by, failure);
   if (change_.absorbs(by, failure) || faults_.retries_elsewhere(node, by, failure)) return;
   switch (by) {
     case FailedBy::Crash:
