@@ -232,5 +232,24 @@ class QuarantineTest(hosts.HostsTest):
         self.await_progress(job)
 
 
+class SteppedClock(hosts.HostsTest):
+    steps_clocks = True
+
+    def test_a_quarantine_from_before_the_step_does_not_hide_a_crash(self):
+        victim = self.start_nodes(4)[3]
+        job = self.submit_counter(parallelism=4)
+        self.await_progress(job)
+        self.network.cut(2, 3, hosts.WORKER_PORTS)
+        self.wait_until(lambda: "quarantined for job" in self.job(job)["health"]["sentence"], "the quarantine")
+        self.await_progress(job)
+        self.network.heal()
+        before = self.job(job)["newest_checkpoint"]["completed_ms"]
+        self.leader().set_clock(-3600)
+        self.wait_until(lambda: self.job(job)["newest_checkpoint"]["completed_ms"] < before, "the step")
+        victim.kill()
+        self.await_progress(job)
+        self.assertIn(victim.name, self.job(job)["health"]["sentence"])
+
+
 if __name__ == "__main__":
     hosts.main()

@@ -29,7 +29,7 @@ void FaultResponse::on_quarantine(const Quarantine::Change& change) {
   if (diagnosis::endangers_replicas(fault)) copies_.doubt();
   if (fault.kind == NodeFault::Kind::HungDisk) change_.on_node_lost(fault.node);
   if (!is_affected_by(fault)) return;
-  recent_.add(fault, job_.environment.wall_clock_ms());
+  recent_.add(fault, job_.now());
   wants_checkpoint_ = true;
   const auto pending = job_.supervisor.checkpoints().under_way();
   if (!pending || fault.job != 0 || fault.kind == NodeFault::Kind::FailingDisk || !layout_.stores_through(fault)) return;
@@ -129,7 +129,7 @@ void FaultResponse::find_silent_worker() {
 
 void FaultResponse::explain_restart(ClusterNodeId node, const std::string& why) {
   was_interrupted_ = true;
-  recent_.add_restart(node, why, job_.environment.wall_clock_ms());
+  recent_.add_restart(node, why, job_.now());
   due_ = job_.now();
 }
 
@@ -227,7 +227,8 @@ std::optional<ClusterNodeId> FaultResponse::blocked_node() {
 void FaultResponse::limit_preparation() {
   for (const NodeFault& fault : quarantine().faults(0)) {
     if (fault.kind != NodeFault::Kind::HungDisk || !fault.is_present || change_.waited_for(fault.node) <= kWaitForHungNode) continue;
-    change_.driver().failed(diagnosis::quarantine_finding(fault, job_.environment.state()).sentence, ChangeDriver::Cause::Passing, job_.now());
+    change_.driver().failed(diagnosis::quarantine_finding(fault, job_.environment.state()).sentence, ChangeDriver::Cause::Passing,
+                            job_.now());
   }
 }
 
@@ -241,10 +242,10 @@ void FaultResponse::probe_mounts() {
 void FaultResponse::show_findings() {
   const std::vector<NodeFault> current = quarantine().faults(job_.id);
   for (const NodeFault& fault : current) {
-    if (!recent_.has(fault) && is_affected_by(fault)) recent_.add(fault, job_.environment.wall_clock_ms());
+    if (!recent_.has(fault) && is_affected_by(fault)) recent_.add(fault, job_.now());
   }
   if (!job_.runs()) recent_.prolong_restart();
-  job_.live.faults = recent_.update(current, job_.environment.state(), job_.now());
+  job_.live.faults = recent_.update(current, job_.environment.state(), job_.now(), job_.environment.wall_clock_ms());
 }
 
 }  // namespace weir

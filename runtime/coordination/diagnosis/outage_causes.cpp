@@ -202,7 +202,7 @@ void add_node_faults(const JobObservation& job, const JobPast& past, Findings& f
   const bool has_restarts = std::ranges::count(findings, Cause::Restarts, &Finding::cause) > 0;
   Findings faults = job.faults;
   std::erase_if(faults, [&](const Finding& fault) {
-    return std::ranges::any_of(findings, [&](const Finding& other) {
+    return !fault.place.node.empty() && std::ranges::any_of(findings, [&](const Finding& other) {
       return other.cause == fault.cause && other.place.node == fault.place.node && !(other.of_node && has_restarts);
     });
   });
