@@ -62,6 +62,28 @@ class ConsensusTest(hosts.HostsTest):
         self.repair_all()
         self.assert_counted(job)
 
+    def start_with_a_hung_voter_and_a_spare(self):
+        _, healthy, hung = self.start_nodes(3)
+        self.start_nodes(1)
+        hung.disk.hang()
+        self.wait_until(lambda: "quarantine" in self.nodes().get(hung.name, {}), "the quarantine")
+        return healthy
+
+    def test_a_drain_keeps_the_quorum_while_the_disk_of_another_voter_hangs(self):
+        healthy = self.start_with_a_hung_voter_and_a_spare()
+        healthy.process.terminate()
+        self.wait_until(lambda: not healthy.is_running(), "the end of the drain")
+        self.assert_counted(self.submit_counter())
+
+    def test_a_spare_node_replaces_a_voter_whose_disk_hangs(self):
+        self.wait_seconds += 60  # for which the voter keeps its vote
+        healthy = self.start_with_a_hung_voter_and_a_spare()
+        job = self.submit_counter()
+        self.wait_until(lambda: {name for name, node in self.nodes().items() if node.get("votes")} == {"n1", "n2", "n4"}, "the new votes")
+        self.await_progress(job)
+        healthy.kill()
+        self.assert_counted(job)
+
     def test_a_survivor_recovers_the_cluster_after_two_disks_are_lost(self):
         survivor, *lost = self.start_nodes(3, "--replication", "3")
         job = self.submit_counter()

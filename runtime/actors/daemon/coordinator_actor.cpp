@@ -140,7 +140,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     alarms_.rang(tick.due);
     if (!leading_) return;
     leading_->tick();
-    if (votes_.due(now())) change_votes();
+    if (votes_.due(now()) || unable_to_vote() != unable_to_vote_) change_votes();
     monitor_.tick(moment());
   }
 
@@ -278,6 +278,20 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     return forgotten;
   }
 
+  /// Other nodes that cannot write the log. They count as down, although they may send heartbeats.
+  std::set<VoterId> unable_to_vote() const {
+    std::set<VoterId> unable;
+    for (const VoterProgress& progress : options_.log_status().voters) {
+      if (!progress.replicating) unable.insert(progress.voter.id);
+    }
+    for (const ClusterMember& member : members_) {  // an idle log reveals no bad disk
+      const auto fault = leading_ ? leading_->quarantine().fault_of(member.node.node.id) : std::nullopt;
+      if (fault && fault->is_present && fault->is_of_disk() && fault->kind != NodeFault::Kind::SlowDisk) unable.insert(member.node.voter);
+    }
+    unable.erase(options_.self.voter);
+    return unable;
+  }
+
   VotersInSight voters_in_sight() const {
     const std::map<VoterId, std::string> log = options_.voters();
     const std::map<VoterId, NodeAnnouncement> up = may_vote(options_.self, members_);
@@ -288,6 +302,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     };
     VotersInSight seen{options_.self.voter, ids(log), ids(up), voters_draining(members_), voters_replaced(log, up)};
     for (const auto& [voter, node] : up) seen.zones[voter] = node.zone;
+    for (const VoterId voter : unable_to_vote()) seen.up.erase(voter);
     seen.replaced.merge(voters_forgotten(log));
     for (const auto& [node, voter] : left_) seen.leaving.insert(voter);
     if (ends_soon_) seen.leaving.insert(options_.self.voter);
@@ -295,6 +310,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   }
 
   void change_votes() {
+    unable_to_vote_ = unable_to_vote();
     const VotersInSight seen = voters_in_sight();
     const VoteChanges changes = votes_.look(seen, now());
     const std::map<VoterId, NodeAnnouncement> up = may_vote(options_.self, members_);
@@ -346,6 +362,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   std::unique_ptr<ClusterBackup> backup_;  // likewise
   const BackupCipher cipher_{options_.backup.key};
   VoteKeeper votes_{options_.votes};    // of this time of leading
+  std::set<VoterId> unable_to_vote_;    // when the votes were last reviewed
   std::map<JobId, LiveJob> last_seen_;  // of jobs that have ended
   std::uint64_t last_proposal_ = 0;
   std::map<std::uint64_t, Done> proposed_;
