@@ -121,7 +121,13 @@ void JobLeader::on_end(const command::EndJob& end) {
 }
 
 void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
-  message::on<DiskReport>(packet, [&](const DiskReport& report) { quarantine_.on_report(from, report, now()); });
+  message::on<DiskReport>(packet, [&](const DiskReport& report) {
+    quarantine_.on_report(from, report, now());
+    if (state().nodes().contains(from)) return;
+    for (const ClusterMember& member : around_.members()) {  // the log may have refused its admission, which admit() has reported
+      if (member.node.node.id == from) propose(command::AdmitNode{member.node.node}, [](const Logged&) {});
+    }
+  });
   if (packet.kind == name_of<wire::MountFailed>()) return quarantine_.prolong({NodeFault::Kind::Mount, from, 0, packet.job}, now());
   const auto run = runs_.find(packet.job);
   const bool ends_export = exporting_.contains(packet.job) && packet.kind == name_of<wire::SavepointWritten>();
