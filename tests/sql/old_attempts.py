@@ -1,6 +1,7 @@
 """Ways to make an attempt of a job outlive its restart. SIGSTOP is none, because the kernel kills a worker when its lease ends."""
 
 import contextlib
+import math
 import os
 import select
 import shutil
@@ -27,6 +28,7 @@ class Cable(socketserver.ThreadingTCPServer):
         self.target, self.port = target, self.server_address[1]
         self.trigger = None  # bytes from a client, before which the cable is unplugged
         self.cuts = 0
+        self.tolerated_cuts = math.inf  # after more cuts than this, new connections are closed at once
         self.silent, self.delayed = [], []
         threading.Thread(target=self.serve_forever).start()
         for cleanup in (self.close_silent, self.server_close, self.shutdown):
@@ -34,6 +36,8 @@ class Cable(socketserver.ThreadingTCPServer):
 
     def finish_request(self, request, _client_address):
         cuts = self.cuts
+        if cuts > self.tolerated_cuts:
+            return
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.target)) as server:
             other = {request: server, server: request}
             while True:
@@ -56,6 +60,15 @@ class Cable(socketserver.ThreadingTCPServer):
     def unplug(self):
         self.cuts += 1
         self.trigger = None
+
+    @contextlib.contextmanager
+    def outage_at(self, trigger):
+        """From the trigger until the end of the block, the server is unreachable."""
+        self.trigger, self.tolerated_cuts = trigger, self.cuts
+        try:
+            yield
+        finally:
+            self.tolerated_cuts = math.inf
 
     def deliver(self):
         """Sends the request that contained the trigger, and waits until the server has dealt with it."""

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/kafka/library.hpp>
 #include <weir/kafka/new_topic.hpp>
@@ -78,7 +79,10 @@ class MarkerReader {
       if (!message || message->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) continue;
       halted_ = halted_ || message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
       if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return message->offset;
-      if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) throw Failure(about(writing_) + rd_kafka_message_errstr(message.get()));
+      if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        throw Failure(about(writing_) + rd_kafka_message_errstr(message.get()),
+                      message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? error_codes::kAccessDenied : ErrorCode());
+      }
       const std::string key = message->key == nullptr ? "" : std::string(static_cast<const char*>(message->key), message->key_len);
       if (std::ranges::count(lanes, key.substr(0, key.find('/'))) > 0) take(key, *message);
       silent_ms = 0;

@@ -1,10 +1,12 @@
 #include <weir/kafka/producer_fence.hpp>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
+#include <weir/kafka/new_topic.hpp>
 
 namespace weir::kafka {
 
@@ -24,12 +26,12 @@ void ProducerFence::enter(const TakeId& take) {
   if (others > 0) revoke(older_claims(), take);
 }
 
-bool ProducerFence::has_worked() const {
-  try {
-    return writing_.fencing->has_claimed || !older_claims().empty();
-  } catch (const Failure&) {
-    return false;
-  }
+bool ProducerFence::has_never_worked() const try {
+  if (writing_.fencing->has_claimed) return false;
+  KafkaClient client(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}});
+  return !has_topic(client, writing_.markers) || read_marker_keys(writing_, scope_, context_.stop).empty();
+} catch (const Failure& failure) {
+  return failure.is(error_codes::kAccessDenied);
 }
 
 std::vector<ProducerFence::Claim> ProducerFence::older_claims() const {
@@ -40,7 +42,7 @@ std::vector<ProducerFence::Claim> ProducerFence::older_claims() const {
     const auto task = parse_whole<std::uint32_t>(member.substr(member.find('-') + 1));
     if (!generation || !task) continue;
     if (*generation > own_.generation) throw Superseded("Kafka at " + writing_.cluster.brokers);
-    if (*generation < own_.generation) older.push_back({*generation, *task});
+    if (*generation < own_.generation || *task >= context_.parallelism) older.push_back({*generation, *task});
   }
   return older;
 }

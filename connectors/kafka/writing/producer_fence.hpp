@@ -9,6 +9,7 @@
 //
 // A task takes its own ID, writes its claim and reads all claims, in this order and before it sends anything. An old task thus either sees
 // its successor's claim and ends, or has taken its ID before the successor does. No task takes the ID of a later generation.
+// A live change keeps the generation, so the tasks that it has removed are recognized by their numbers.
 //
 // Used on the sink's thread. The functions block, and throw as a Publisher does.
 #pragma once
@@ -26,10 +27,10 @@ class ProducerFence {
 
   /// The task's transactional ID, without the prefix.
   std::string name() const { return scope_ + "-" + own_.member(); }
-  /// Call it each time that the task has taken its ID. Throws Superseded, or calls `take` with the names of older generations.
+  /// Call it each time that the task has taken its ID. Throws Superseded, or calls `take` with the names of earlier tasks.
   void enter(const TakeId& take);
-  /// Whether this task or another generation has written a claim, which shows that the cluster supports fencing.
-  bool has_worked() const;
+  /// After a failure: true if no task of this sink has ever written a claim. False if an outage prevents finding that out.
+  bool has_never_worked() const;
 
  private:
   struct Claim {

@@ -332,7 +332,7 @@ std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const P
     return std::make_unique<TopicPublisher>(writing, context);
   } catch (const Failure& failure) {
     const bool may_pass = dynamic_cast<const PermanentFailure*>(&failure) == nullptr;
-    if (!context.stop.sleep(Duration(0)) || (may_pass && kafka::ProducerFence(writing, context).has_worked())) throw;
+    if (!context.stop.sleep(Duration(0)) || (may_pass && !kafka::ProducerFence(writing, context).has_never_worked())) throw;
     warn(context.sink,
          std::string("the sink writes without fencing, so a node that was frozen or cut off could overwrite newer messages: ") +
              failure.what());

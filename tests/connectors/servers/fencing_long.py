@@ -14,6 +14,8 @@ from run import SECONDS
 from servers import PASSWORD, Broker, Database, require
 
 TOPIC, TRANSACTIONAL_ID = 2, 5  # resource types of Kafka's ACLs
+ALL, READ = 2, 3  # their operations
+DENY, ALLOW = 2, 3
 TERMINATED = "terminated the sessions of an earlier attempt"
 
 
@@ -33,15 +35,15 @@ class CabledBroker(Broker):
             *("auto.create.topics.enable=true", "num.partitions=3", "broker.session.timeout.ms=60000", *settings),
         )
 
-    def deny(self, resource_type, prefix):
-        """Forbids everybody all operations on the names with this prefix, by a CreateAcls request of version 1."""
+    def add_acl(self, resource_type, prefix, operation=ALL, permission=DENY):
+        """Adds a rule for everybody and the names with this prefix, by a CreateAcls request of version 1."""
 
         def text(value):
             return struct.pack(">h", len(value)) + value.encode()
 
-        prefixed, all_operations, deny = b"\4", b"\2", b"\2"
+        prefixed = b"\4"
         request = struct.pack(">hhihib", 30, 1, 0, -1, 1, resource_type)
-        request += text(prefix) + prefixed + text("User:*") + text("*") + all_operations + deny
+        request += text(prefix) + prefixed + text("User:*") + text("*") + bytes([operation, permission])
         with socket.create_connection(("127.0.0.1", self.cable.target), SECONDS) as broker:
             broker.sendall(struct.pack(">i", len(request)) + request)
             assert broker.recv(1024)[16:18] == b"\0\0", "the broker has refused the ACL"
@@ -61,8 +63,10 @@ class Kafka(OldAttemptTest):
     def setUpClass(cls):
         authorizer = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
         cls.broker = CabledBroker(authorizer, "allow.everyone.if.no.acl.found=true")
-        cls.broker.deny(TOPIC, "denied")
-        cls.broker.deny(TRANSACTIONAL_ID, "denied")
+        cls.broker.add_acl(TOPIC, "denied")
+        cls.broker.add_acl(TRANSACTIONAL_ID, "denied")
+        cls.broker.add_acl(TOPIC, "unreadable", ALL, ALLOW)
+        cls.broker.add_acl(TOPIC, "unreadable", READ, DENY)
 
     def values_after_delay(self, topic, options="", tasks=1):
         self.submit_to(self.broker.sink(topic) + options, "--parallelism", str(tasks))
@@ -88,6 +92,35 @@ class Kafka(OldAttemptTest):
 
     def test_without_fencing_delayed_messages_overwrite_newer_ones(self):
         self.assertIn("version2", self.values_after_delay("unfenced", ", 'sink.fencing' = 'false'"))
+
+    def test_an_outage_while_the_successor_connects_does_not_end_fencing(self):
+        cable = self.broker.cable
+        self.submit_to(self.broker.sink("outage"), "--parallelism", "1")
+        self.advance(1, lambda: self.broker.last_values("outage"))
+        self.lose_worker_at(cable, b"version2", 2)
+        with cable.outage_at(b"weir-fence-"):  # the successor's FindCoordinator
+            self.wait_until(lambda: cable.trigger is None, "the successor")
+            cable.delayed.pop()[0].close()
+            cable.close_silent()
+            self.wait_until(lambda: "waits for its server" in str(self.job("latest")["health"]), "the end of its first try")
+        self.advance(3, lambda: self.broker.last_values("outage", "read_uncommitted"))
+        cable.deliver()
+        self.assertEqual(set(self.broker.last_values("outage", "read_uncommitted")), {"version3"})
+        self.assertNotIn("without fencing", self.weir("logs", "latest"))
+
+    def test_delayed_messages_of_a_task_that_a_live_change_removed_are_rejected(self):
+        cable, self.keys = self.broker.cable, range(64)
+        self.submit_to(self.broker.sink("removed"), "--parallelism", "2")
+        self.advance(1, lambda: self.broker.last_values("removed"))
+        with cable.outage_at(b"-1-1\xff\xff"):  # in Produce: the ID of generation 1 and task 1, and acks = -1
+            self.add_version(2)
+            self.wait_until(lambda: cable.trigger is None, "the request")
+            self.weir("rescale", "latest", "1")
+            self.wait_until(lambda: "waits for its server" in str(self.job("latest")["health"]), "the outage")
+        self.advance(3, lambda: self.broker.last_values("removed", "read_uncommitted"))
+        cable.deliver()
+        self.assertEqual(set(self.broker.last_values("removed", "read_uncommitted")), {"version3"})
+        self.assertEqual(self.job("latest")["restarts"], 0)
 
     def check_order_after(self, topic, options, rescale):
         """The broker is frozen, so the last checkpoint has many unsent messages. Their last keys change again after the rescale."""
@@ -144,6 +177,11 @@ class Kafka(OldAttemptTest):
     def test_a_sink_without_a_usable_markers_topic_warns_and_writes(self):
         self.submit_to(self.broker.sink("unmarked") + ", 'sink.markers-topic' = 'denied'")
         self.advance(1, lambda: self.broker.last_values("unmarked"))
+        self.wait_for_log("writes without fencing")
+
+    def test_a_sink_that_may_not_read_the_markers_warns_and_writes(self):
+        self.submit_to(self.broker.sink("unread") + ", 'sink.markers-topic' = 'unreadable'")
+        self.advance(1, lambda: self.broker.last_values("unread"))
         self.wait_for_log("writes without fencing")
 
 
