@@ -13,6 +13,11 @@ constexpr std::string_view kCommittingSessions =
     "LOWER(PROCESSLIST_STATE) LIKE '%semi-sync ack%' AND NAME NOT LIKE '%receiver' OR "
     "PROCESSLIST_COMMAND <> 'Sleep' AND LOWER(PROCESSLIST_INFO) LIKE 'xa commit%')";
 
+/// For a session that holds locks. If the network fails, the server may never learn that the client has gone.
+constexpr const char* kExpireIdleSession = "SET wait_timeout = 30";
+
+void release_locks(Connection& connection, const std::string& statement) { connection.run(statement + "; SET wait_timeout = 2147483"); }
+
 }  // namespace
 
 ReadView::ReadView(CaptureSession& session) : session_(session), connection_(session.server.connect_again()) {
@@ -89,7 +94,8 @@ void ReadView::await_commits() {
 void ReadView::lock(Connection& connection, const TableName& table) {
   try {
     // Writers queue behind a waiting lock, so the wait is short. After a timeout the capture tries again.
-    connection.run("SET lock_wait_timeout = 1; LOCK TABLES " + quote_table(table) + " READ; SET lock_wait_timeout = DEFAULT");
+    connection.run("SET lock_wait_timeout = 1; LOCK TABLES " + quote_table(table) + " READ; SET lock_wait_timeout = DEFAULT; " +
+                   kExpireIdleSession);
   } catch (const ServerError& error) {
     if (error.code() != ER_DBACCESS_DENIED_ERROR && error.code() != ER_TABLEACCESS_DENIED_ERROR) throw;
     throw Failure("the snapshot of table '" + table.text() +
@@ -108,15 +114,21 @@ ReadView::Mark ReadView::begin(const TableName& table, Locking locking) {
   }
   connection_->run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
   Mark mark{is_mariadb ? snapshot_offset() : server.log_end(), is_mariadb || locks};
-  if (locks) server.connection().run("UNLOCK TABLES");
+  if (locks) release_locks(server.connection(), "UNLOCK TABLES");
   return mark;
+}
+
+void ReadView::select_and_commit(const std::function<void()>& select) {
+  connection_->run(kExpireIdleSession);
+  select();
+  release_locks(*connection_, "COMMIT");
 }
 
 ReadView::Mark ReadView::select_unversioned(const TableName& table, Locking locking, const std::function<void()>& select) {
   if (locking == Locking::Use) lock(*connection_, table);
   select();
   Mark mark{session_.server.log_end(), locking == Locking::Use};
-  connection_->run("UNLOCK TABLES");
+  release_locks(*connection_, "UNLOCK TABLES");
   return mark;
 }
 

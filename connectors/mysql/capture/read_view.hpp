@@ -21,6 +21,8 @@ class ReadView {
   void await_commits();
   /// Starts a transaction with a consistent snapshot of an InnoDB table. A lock makes the mark exact, and is released at once.
   Mark begin(const TableName& table, Locking locking);
+  /// Ends that transaction. `select` must not wait for anything but the server.
+  void select_and_commit(const std::function<void()>& select);
   /// Calls `select` for a table whose engine has no snapshots. The lock is the one that the query would take anyway.
   Mark select_unversioned(const TableName& table, Locking locking, const std::function<void()>& select);
 

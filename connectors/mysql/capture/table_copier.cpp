@@ -76,8 +76,8 @@ std::optional<ChunkWindow> TableCopier::read_window(const ReadView::Mark& mark) 
 std::optional<ChunkWindow> TableCopier::read_snapshot(const ReadView::Mark& mark, const std::function<void()>& select) {
   const bool is_whole_table = copy_->order.is_hashed();  // too large to select before the window is known to be usable
   std::optional<ChunkWindow> window = is_whole_table ? read_window(mark) : std::nullopt;
-  if (window || !is_whole_table) select();
-  view_->connection().run("COMMIT");
+  if (window || !is_whole_table) view_->select_and_commit(select);
+  else view_->connection().run("COMMIT");
   if (!is_whole_table) return read_window(mark);
   if (window && last_schema_changes(session_.server, session_.position()).contains(copy_->shape->name)) window.reset();
   return window;

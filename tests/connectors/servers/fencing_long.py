@@ -286,5 +286,23 @@ class MySqlSink(DatabaseTest):
         self.check_open_transaction(b"COMMIT; ")
 
 
+class MySqlSource(OldAttemptTest):
+    def test_the_server_releases_the_locks_of_a_snapshot_whose_connection_is_lost(self):
+        server = MySql()
+        server.run("CREATE TABLE keyless (id INT); INSERT INTO keyless VALUES (1), (2)")
+        cable = Cable(self.addCleanup, server.port)
+        cable.trigger = b"\x03COMMIT"
+        options = server.capture_options("keyless").replace(str(server.port), str(cable.port))
+        self.submit(f"""CREATE TABLE a (id INT) WITH ({options}, 'jdbc.properties.sslMode' = 'DISABLED');
+                        CREATE TABLE b (id INT) WITH ('connector' = 'blackhole');
+                        INSERT INTO b SELECT id FROM a;""")
+        self.wait_until(lambda: cable.trigger is None, "the end of the snapshot")
+        self.addCleanup(cable.deliver)
+        # Only the client sees its connection fail.
+        self.wait_until(lambda: cable.close_silent() or self.job("latest").get("records_written", 0) >= 2, "the second snapshot")
+        self.assertEqual(self.job("latest")["restarts"], 0)
+        server.run("SET lock_wait_timeout = 50; ALTER TABLE keyless ADD other INT")
+
+
 if __name__ == "__main__":
     unittest.main()
