@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/hash.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir::postgres {
@@ -25,6 +26,10 @@ void terminate_sessions(Connection& server, const std::string& sessions, const S
   }
 }
 
+std::uint64_t reader_label(const SessionOwner& owner) {
+  return hash_join(hash_join(owner.generation.job, owner.generation.number), hash_bytes(owner.name)) >> 1U;
+}
+
 }  // namespace
 
 std::string fence_sessions(Connection& server, const SessionOwner& owner, LabelScope scope) {
@@ -43,6 +48,19 @@ std::string fence_sessions(Connection& server, const SessionOwner& owner, LabelS
          std::string("the sessions of a frozen worker cannot be terminated, and will last until they time out: ") + refusal.what());
     return {};
   }
+}
+
+void label_log_reader(Connection& server, const SessionOwner& owner) try {
+  if (owner.generation.is_known()) server.run("SELECT pg_try_advisory_lock_shared(" + std::to_string(reader_label(owner)) + ")");
+} catch (const ServerRefusal&) {
+  server.go_on();
+}
+
+void terminate_former_reader(Connection& server, const SessionOwner& owner, const std::string& process) try {
+  if (!owner.generation.is_known()) return;
+  terminate_sessions(server, labeled_sessions(reader_label(owner), reader_label(owner)) + " AND pid = " + process, owner);
+} catch (const ServerRefusal&) {
+  server.go_on();
 }
 
 }  // namespace weir::postgres

@@ -27,4 +27,10 @@ struct SessionOwner {
 /// returns the statement that sets the label, which has no rows. Returns "" without a generation, or with a warning if the server refuses.
 std::string fence_sessions(Connection& server, const SessionOwner& owner, LabelScope scope);
 
+/// A source that reconnects, or that a live change moves, keeps its generation. Its log reader therefore has a second label, a hash of the
+/// generation and the source. Both functions do nothing without a generation, or if the server refuses; fence_sessions() warns of that.
+void label_log_reader(Connection& server, const SessionOwner& owner);
+/// Terminates the process if it has that label.
+void terminate_former_reader(Connection& server, const SessionOwner& owner, const std::string& process);
+
 }  // namespace weir::postgres

@@ -6,7 +6,6 @@
 #include <weir/base/text.hpp>
 #include <weir/dataflow/fencing_token.hpp>
 #include <weir/postgres/row_source.hpp>
-#include <weir/postgres/session_fence.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -78,7 +77,7 @@ std::unique_ptr<Connection> CaptureSession::connect(Connection::Mode mode) {
   feed_->show_peer(server_);
   lift_time_limits(*server);
   server->run("SET row_security = off; SET jit = off");  // compiling a query of the catalog would take far longer than running it
-  fence_sessions(*server, {generation_, source_}, LabelScope::Session);
+  fence_sessions(*server, owner(), LabelScope::Session);
   return server;
 }
 

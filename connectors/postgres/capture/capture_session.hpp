@@ -9,6 +9,7 @@
 #include <weir/postgres/capture_progress.hpp>
 #include <weir/postgres/key_order.hpp>
 #include <weir/postgres/lock_wait.hpp>
+#include <weir/postgres/session_fence.hpp>
 #include <weir/postgres/trial_slot.hpp>
 
 namespace weir::postgres {
@@ -41,6 +42,7 @@ class CaptureSession {
   /// Whether the job has created or accepted its slot, which precedes its first position.
   bool has_slot() const { return has_slot_ || begun(); }
   void set_has_slot() { has_slot_ = true; }
+  SessionOwner owner() const { return {generation_, source_}; }
   TrialSlot& trial_slot() { return trial_slot_; }
 
   /// A connection without the server's time limits, since the job sets the pace, and without row-level security, like the log.

@@ -44,6 +44,7 @@ void LogReader::start() {
   next_check_ = Clock::now() + session_.options().check_every;
   std::string publication;  // replication commands have no escape strings
   for (const char c : quote_name(session_.options().publication_name())) publication.append(c == '\'' ? 2 : 1, c);
+  label_log_reader(*log_, session_.owner());
   log_->run("START_REPLICATION SLOT " + quote_name(slot.name) + " LOGICAL " + lsn_text(overlap_->start()) +
             " (proto_version '1', publication_names '" + publication + "')");
   session_.feed().reached();

@@ -113,7 +113,11 @@ std::optional<SlotState> find_usable_slot(Connection& server, const CaptureSessi
   if (slot && !slot->ours)
     throw PermanentFailure(about + "is for another database or plugin; choose " + term::kOtherSlot.text(), term::kOtherSlot);
   if (slot && slot->synced) throw Failure(about + "cannot be read before this standby is promoted");
-  if (slot && slot->reader && options.owns_slot()) throw Failure(about + "is in use by another reader, process " + *slot->reader);
+  if (slot && slot->reader && options.owns_slot()) {
+    terminate_former_reader(server, session.owner(), *slot->reader);
+    slot = find_slot(server, options.slot);
+    if (slot && slot->reader) throw Failure(about + "is in use by another reader, process " + *slot->reader);
+  }
   if (!slot && options.is_trial && session.begun())
     session.lose(server.title() + ": the replication slot of the trial", PositionLoss::Gone, "it was temporary");
   if (session.begun()) require_unread_log(server, session, slot);

@@ -250,6 +250,16 @@ class Postgres(DatabaseTest):
         self.kill_workers()
         self.copy_rows("taken", 3)
 
+    def test_the_source_takes_its_slot_after_a_live_change(self):
+        script = self.copying("moved")
+        self.submit(script)
+        self.copy_rows("moved", 1, 2)
+        self.cable.unplug()
+        (self.folder / "latest.sql").write_text(script + " -- edited")
+        self.weir("upgrade", "latest", "latest.sql")
+        self.copy_rows("moved", 3)
+        self.assertEqual(self.job("latest")["restarts"], 0)
+
     def test_the_restart_of_another_job_leaves_the_slot_alone(self):
         script = self.copying("kept")
         self.submit(script)
