@@ -70,6 +70,24 @@ class Overwrite(ScriptTest):
         self.assertNotEqual(resumed.wait(SECONDS), 0)
         self.assertEqual(self.numbers(), list(range(1000, 1900)))
 
+    def test_a_late_write_of_an_old_attempt_neither_hides_nor_deletes_the_new_rows(self):
+        self.fill(4)
+        obstacle = self.folder / "t/k=2"
+        obstacle.touch()  # stops the commit after it has excluded the new files
+        script = table() + "INSERT OVERWRITE t VALUES (10, 1), (20, 2);"
+        self.assertNotEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
+        [exclusions] = self.folder.glob("t/.overwrite/*/excluded")
+        late = exclusions.read_bytes()
+        self.assertIn(b"k=2/part-", late)
+        obstacle.unlink()
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
+        exclusions.parent.mkdir(parents=True)
+        exclusions.write_bytes(late)
+        self.assertEqual(self.numbers(), [0, 2, 10, 20])
+        self.sql(table() + "INSERT OVERWRITE t VALUES (5, 0);")
+        self.assertEqual(self.numbers(), [5, 10, 20])
+        self.assert_clean()
+
     @long_only
     @unittest.skipUnless(shutil.which("strace"), "there is no strace")
     def test_a_kill_at_any_step_of_the_commit_leaves_the_old_rows_or_the_new(self):

@@ -14,6 +14,7 @@ namespace {
 constexpr const char* kOverwriteFolder = ".overwrite/";
 
 std::string exclusions_of(const std::string& run) { return kOverwriteFolder + run + "/excluded"; }
+std::string pending_marker_of(const std::string& run) { return kOverwriteFolder + run + "/pending"; }
 
 std::set<std::string> overwrite_runs(TableDirectory& directory) {
   std::set<std::string> runs;
@@ -26,6 +27,7 @@ std::set<std::string> read_exclusions(TableDirectory& directory, const std::stri
   std::set<std::string> files;
   for (std::size_t at = 0, end = 0; (end = bytes.find('\0', at)) != std::string::npos; at = end + 1)
     files.insert(bytes.substr(at, end - at));
+  if (files.erase(pending_marker_of(run)) > 0 && !directory.read(pending_marker_of(run))) files.clear();
   return files;
 }
 
@@ -95,6 +97,7 @@ void TableOverwrite::open(OperatorContext& context, TableDirectory& directory) {
   stored_ = &context.state().list<std::string>("overwrite", ChunkKind::Union);
   if (stored_->empty()) {
     run_ = statement_ + "-" + eight_hex_digits(std::random_device()());
+    directory.write(pending_marker_of(run_), "");
     return write_exclusions(directory, run_, {});
   }
   phase_ = static_cast<Phase>(stored_->front().at(0));
@@ -148,6 +151,7 @@ void TableOverwrite::commit(TableDirectory& directory) const {
 }
 
 void TableOverwrite::replace_files(TableDirectory& directory) const {
+  const bool has_marker = directory.read(pending_marker_of(run_)).has_value();  // a run that Weir 0.21 began has none
   const std::set<std::string> staged = data_files(directory, staging_folder());
   std::set<std::string> own = staged;
   std::set<std::string> old;
@@ -164,13 +168,16 @@ void TableOverwrite::replace_files(TableDirectory& directory) const {
   if (!was_moving && staged.empty() && (!own.empty() || !listed.empty()))
     std::erase_if(old, [&](const std::string& file) { return !listed.contains(file); });
 
-  if (!staged.empty()) write_exclusions(directory, run_, own);
+  std::set<std::string> moving = own;
+  if (has_marker) moving.insert(pending_marker_of(run_));
+  if (!staged.empty()) write_exclusions(directory, run_, moving);
   for (const std::string& file : staged) directory.move(staging_folder() + file, file);
   write_exclusions(directory, run_, old);
+  directory.remove(pending_marker_of(run_));
+  for (const std::string& file : old) directory.remove(file);  // those who wait for a success file do not read the exclusions
   const std::optional<SuccessFiles> success = SuccessFiles::of(table_);
   if (!success) return;
-  for (const std::string& file : old) directory.remove(file);  // those who wait for a success file do not read the exclusions
-  write_exclusions(directory, run_, {});                       // an old file may have had the name of a success file
+  write_exclusions(directory, run_, {});  // an old file may have had the name of a success file
   std::set<std::string> folders;
   for (const std::string& file : own) folders.insert(file.substr(0, file.rfind('/')));
   if (own.empty() && static_folder_) folders.insert(*static_folder_);

@@ -1,12 +1,15 @@
 // INSERT OVERWRITE for tables of files. A single task writes its parts to a staging directory, and commits them when the job has ended.
 //
 //   ".overwrite/" run "/excluded"      (name NUL)*: files in the table's directory that do not belong to the table
+//   ".overwrite/" run "/pending"       an empty file that exists from the start of the run until after its commit point
 //   ".overwrite/" run "/parts/"        the staged parts, in the folders of their partitions
 //   run := statement "-" random        `statement` is a hash of the table's name and the static partition
 //
 // A commit excludes the new files, moves them in, excludes the old files instead, and removes those. The second write of `excluded` is the
 // commit point, so after a crash Weir reads either the old rows or the new ones. A commit can be repeated. It also cleans up after earlier
 // runs of its statement.
+//
+// An old attempt could exclude the new files again after the commit. That list therefore also names `pending`, and is void without it.
 #pragma once
 
 #include <set>
