@@ -9,6 +9,7 @@
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
 #include <weir/connectors/partition_name.hpp>
+#include <weir/dataflow/fencing_token.hpp>
 #include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/encoding/ascii.hpp>
@@ -48,6 +49,13 @@ std::optional<std::string> matching_part_suffix(const PartOptions& options, std:
     if (name.ends_with(suffix + extension)) return suffix + extension;
   }
   return std::nullopt;
+}
+
+bool is_of_own_run(const PartOptions& options, std::uint64_t job, const std::filesystem::path& hidden, const AttemptId& writer) {
+  if (!options.has_runs || (job != 0 && writer.job == job)) return true;  // each worker of a new job has its own run
+  const std::string name = hidden.filename().string();
+  const auto has_run = [&](const std::string& suffix) { return name.find(suffix.substr(0, suffix.find('.', 1))) != std::string::npos; };
+  return has_run(options.suffix) || std::ranges::any_of(options.other_suffixes, has_run);
 }
 
 /// Such a job cannot be resumed, and needs hidden parts only between a checkpoint and their publication.
@@ -92,7 +100,8 @@ PartFiles::~PartFiles() {
     open_.clear();
     for (const auto& path : files_.list(options_.directory, FileSystem::Depth::Recursive)) {
       const auto part = parse(path.filename().string());
-      if (part && part->hidden_by == disposable_->first && part->lane == disposable_->second && is_unpublished(path)) files_.remove(path);
+      if (!part || part->hidden_by != disposable_->first || part->lane != disposable_->second) continue;
+      if (is_of_own_run(options_, job_, path, disposable_->first)) files_.remove(path);
     }
   } catch (...) {
     // They stay, and the next run removes them.
@@ -170,13 +179,11 @@ void PartFiles::publish_copy(const std::filesystem::path& from, const PartLane& 
   files_.rename(copy, visible(lane, part));
 }
 
+/// The hidden parts of an earlier generation were published or removed in open(). A worker that outlived its lease can add others.
 bool PartFiles::is_unpublished(const std::filesystem::path& file) const {
-  const std::string name = file.filename().string();
-  const auto part = parse(name);
-  if (!part || !part->hidden_by) return false;
-  if (!options_.has_runs || (job_ != 0 && part->hidden_by->job == job_)) return true;  // each worker of a new job has its own run
-  const auto has_run = [&](const std::string& suffix) { return name.find(suffix.substr(0, suffix.find('.', 1))) != std::string::npos; };
-  return has_run(options_.suffix) || std::ranges::any_of(options_.other_suffixes, has_run);
+  const auto part = parse(file.filename().string());
+  if (!part || !part->hidden_by || !is_of_own_run(options_, job_, file, *part->hidden_by)) return false;
+  return part->hidden_by->job != job_ || part->hidden_by->attempt >= job_generation(*context_).number;
 }
 
 void PartFiles::remove_leftovers() {
@@ -185,7 +192,7 @@ void PartFiles::remove_leftovers() {
     const auto part = parse(path.filename().string());
     if (!part || !mine(part->lane)) continue;
     const bool is_hidden = part->hidden_by.has_value();
-    if (is_hidden && !is_unpublished(path)) {
+    if (is_hidden && !is_of_own_run(options_, job_, path, *part->hidden_by)) {
       if (!std::exchange(has_warned, true))
         warn(context_->name(), "another run has left unpublished files; resume its job, or else delete them: " + path.string());
       continue;

@@ -314,5 +314,28 @@ class MySqlSource(OldAttemptTest):
         server.run("SET lock_wait_timeout = 50; ALTER TABLE keyless ADD other INT")
 
 
+class Files(OldAttemptTest):
+    def test_a_hidden_file_of_an_old_attempt_does_not_hold_back_the_success_file(self):
+        script = f"""
+            CREATE TABLE a (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/sales',
+              'format' = 'csv', 'source.monitor-interval' = '50 ms');
+            CREATE TABLE b (ts TIMESTAMP(3), d STRING) PARTITIONED BY (d) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/out',
+              'format' = 'csv', 'sink.partition-commit.policy.kind' = 'success-file', 'sink.partition-commit.trigger' = 'partition-time',
+              'sink.partition-commit.delay' = '1 d');
+            INSERT INTO b SELECT ts, DATE_FORMAT(ts, 'yyyy-MM-dd') FROM a;"""
+        partition = self.folder / "out/d=2025-05-06"
+        (self.folder / "sales/first").write_text("2025-05-06 08:00:00\n")
+        self.submit(script, "--parallelism", "1", "--checkpoint-interval", "1h")
+        self.wait_until(lambda: list(partition.glob(".*")), "a hidden file")
+        [hidden] = partition.glob(".*")
+        self.kill_workers()
+        self.wait_until(lambda: not hidden.exists(), "the next attempt")
+        hidden.touch()
+        (self.folder / "later").write_text("2025-05-08 08:00:00\n")
+        (self.folder / "later").rename(self.folder / "sales/later")
+        self.weir("tune", "latest", "checkpoint-interval=100ms")
+        self.wait_until((partition / "_SUCCESS").exists, "the success file")
+
+
 if __name__ == "__main__":
     unittest.main()
