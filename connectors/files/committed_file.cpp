@@ -213,8 +213,9 @@ void CommittedFile::publish(const std::filesystem::path& path, const StagedSegme
                            " is missing, so another process overwrote or removed them; restore it or start over, or give its new location "
                            "with --moved OLD=NEW");
   }
+  const InputFile rows(staged.string());  // before truncating, since another attempt may publish the segment and remove it
   const auto file = files_.open(path, segment.begin);
-  append_and_sync(*file, InputFile(staged.string()), segment.bytes);
+  append_and_sync(*file, rows, segment.bytes);
   if (segment.begin == 0) files_.sync_directory(directory_of(path));  // the file's name may be new
   files_.remove(staged);
 }
