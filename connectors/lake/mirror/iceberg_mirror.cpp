@@ -117,6 +117,7 @@ class IcebergMirrorPublisher final : public Publisher {
     }
     rows_->commit();
     mark({position.writer, position.number - 1});
+    if (is_complete(position)) return;  // mark() reloads the progress, and another attempt may be ahead
     log_->admit(published_.back(), behavior_);
     target_.apply(event, position, behavior_);
     mark(position);

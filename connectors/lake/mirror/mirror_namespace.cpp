@@ -168,15 +168,20 @@ void MirrorNamespace::move(const std::string& from, const std::string& to) {
     copy_table(table(from), table(to));
     return drop(from);
   }
+  require_same_table(from);
   forget(from);
   forget(to);
   catalog_->rename_table({options_.database, from}, {options_.database, to});
 }
 
-void MirrorNamespace::drop(const std::string& name) {
-  // The decision rests on a version that may have been loaded long ago.
+/// A decision may rest on a version that was loaded long ago, and catalogs rename and drop by name alone.
+void MirrorNamespace::require_same_table(const std::string& name) {
   const MetadataPtr current = catalog_->table({options_.database, name})->load();
   if (current && text_member(current->fields, "table-uuid") != table(name).description().uuid) refuse_foreign_change();
+}
+
+void MirrorNamespace::drop(const std::string& name) {
+  require_same_table(name);
   forget(name);
   catalog_->drop_table({options_.database, name});
 }

@@ -35,6 +35,7 @@ class MirrorNamespace {
   void evolve(const databases::SchemaEvent& event, SchemaChangeBehavior behavior);
   void rewrite_rows(const databases::SchemaEvent& event, const ChangePosition& position, SchemaChangeBehavior behavior);
   void move(const std::string& from, const std::string& to);
+  void require_same_table(const std::string& name);
   void drop(const std::string& name);
   void forget(const std::string& name);
 
