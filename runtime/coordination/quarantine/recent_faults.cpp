@@ -17,7 +17,7 @@ void RecentFaults::forget(ClusterNodeId node) {
 
 diagnosis::Findings RecentFaults::update(const std::vector<NodeFault>& current, const ClusterState& state, ProcessingTime now,
                                          std::int64_t wall_ms) {
-  constexpr Duration kShownFor{20'000};  // after it is over
+  constexpr Duration kShownFor{30'000};  // after it is over; longer than two checkpoints take by default
   diagnosis::Findings findings;
   for (auto& [key, known] : faults_) {
     const auto held = std::ranges::find(current, key, &NodeFault::key);
