@@ -102,7 +102,8 @@ std::vector<std::uint32_t> prepare_parts(const AnyBatch& from, const std::vector
   for (std::size_t part = 0; part < to.size(); ++part) {
     if (!to[part]) to[part] = from.type().make();
     if (to[part]->size() == 0) to[part]->origin = from.origin;
-    to[part]->times.reserve(to[part]->times.size() + counts[part]);
+    std::vector<EventTime>& times = to[part]->times;
+    if (times.size() + counts[part] > times.capacity()) times.reserve(std::max(times.size() + counts[part], 2 * times.capacity()));
   }
   return counts;
 }

@@ -406,6 +406,9 @@ std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
                       channel_label(*this, edge, tasks[wiring.senders[channel].task].index, wiring.index),
                       {},
                       task_name(wiring.senders[channel].task)});
+    const auto siblings = std::ranges::equal_range(wiring.input_edges, wiring.input_edges[channel]);
+    inputs.back().edge_channels = static_cast<std::uint32_t>(siblings.size());
+    inputs.back().edge_position = static_cast<std::uint32_t>(&wiring.input_edges[channel] - siblings.data());
   }
   return inputs;
 }

@@ -35,7 +35,9 @@ void CreditWindow::adapt(std::size_t records, std::int64_t spent_ns, TurnSize tu
   const double most_asked = turn.least == 1 ? 1 : least * std::max(kFewestSharesOfABatch, 1 / share_);
   const double asked = std::clamp(records < turn.least ? 2.0 * batch_ : batch_ / 2.0, least, most_asked);
   const double wanted = std::max({alone * share_, std::min(alone, static_cast<double>(turn.most)), asked});
-  batch_ = static_cast<std::uint32_t>(std::min({wanted, 2.0 * batch_, static_cast<double>(options_.batch_records)}));
+  // Merged fragments prove a larger size than this channel's own.
+  const double proven = std::max(2.0 * batch_, share_ < 1 ? static_cast<double>(records) : 0);
+  batch_ = static_cast<std::uint32_t>(std::min({wanted, proven, static_cast<double>(options_.batch_records)}));
   if (options_.window == kUnlimitedWindow) return;
   const double batches = std::min({fits * share_ / batch_, 2.0 * window_, static_cast<double>(largest_)});
   window_ = std::max(options_.initial_window(), static_cast<std::uint32_t>(batches));

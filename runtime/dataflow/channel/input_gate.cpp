@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include <weir/dataflow/fragments.hpp>
+
 namespace weir {
 namespace {
 
@@ -76,6 +78,35 @@ void InputGate::restore(std::uint32_t index, Element element, Age age) {
   enqueue(index, std::move(element));
 }
 
+std::vector<std::uint32_t> InputGate::merge_fragments(GateEvent& taken, Span edge, std::size_t most) {
+  std::vector<std::uint32_t> merged = {taken.channel};
+  if (taken_.restored || restored_left_ > 0) return merged;
+  // Channels that are ahead in event time are left to their turns.
+  const Fifo<Element>& rest = channels_[taken.channel].queue;
+  const auto next_watermark = std::find_if(rest.begin(), rest.end(), ends_idleness);
+  const EventTime horizon = next_watermark == rest.end() ? EventTime::max() : std::get<Watermark>(*next_watermark).time;
+  const std::uint32_t count = edge.end - edge.first;
+  for (std::uint32_t step = 0; step < count && taken.batch->size() < most; ++step) {
+    const std::uint32_t index = edge.first + (taken.channel - edge.first + step) % count;
+    Channel& channel = channels_[index];
+    while (channel.queued_batches > 0 && is_batch(channel.queue.front()) && !blocked(channel) && channel.watermark <= horizon) {
+      Element& front = channel.queue.front();
+      if (is_packed(front)) front = take_batch(front);
+      AnyBatch& fragment = *std::get<BatchPtr>(front);
+      if (fragment.size() >= kFragmentRecords || taken.batch->size() + fragment.size() > most || !can_merge(fragment, *taken.batch)) break;
+      merge_batch(fragment, *taken.batch);
+      channel.queue.pop_front();
+      --channel.queued_batches;
+      merged.push_back(index);
+    }
+  }
+  if (merged.back() == taken.channel) return merged;
+  // A part that is put back has records of several channels, so it must be taken and recorded before all that these have queued.
+  taken.channel = std::ranges::min(merged);
+  taken_ = {taken.channel, true, true};
+  return merged;
+}
+
 void InputGate::put_back(BatchPtr batch) {
   Channel& channel = channels_[taken_.channel];
   channel.queue.push_front(std::move(batch));
@@ -112,7 +143,14 @@ GateEvent InputGate::next(const Accepts& accepts) {
 
 bool InputGate::ready(const Channel& channel, const Accepts& accepts) const {
   if (channel.queue.empty() || blocked(channel)) return false;
-  return !is_batch(channel.queue.front()) || (!held_by_loop(channel) && accepts(channel.spec.input));
+  const Element& front = channel.queue.front();
+  if (is_batch(front)) return !held_by_loop(channel) && accepts(channel.spec.input);
+  // Dealt records may have come on any channel of their input, and must not become late.
+  return dealt_left_ == 0 || std::holds_alternative<Barrier>(front) || !has_dealt(channel.spec.input);
+}
+
+bool InputGate::has_dealt(std::uint32_t input) const {
+  return std::ranges::any_of(channels_, [input](const Channel& channel) { return channel.dealt > 0 && channel.spec.input == input; });
 }
 
 /// Records from outside wait while records that came round do: a loop's channels have no bound, so they are emptied first.

@@ -71,6 +71,14 @@ class InputGate {
   /// An element that was in flight when the checkpoint restored from was taken. Such elements are taken before all others
   /// where possible. Dealt ones must be restored first, and are taken before all others of their input.
   void restore(std::uint32_t channel, Element element, Age age = Age::Ordinary);
+  /// The channels of one edge.
+  struct Span {
+    std::uint32_t first = 0;
+    std::uint32_t end = 0;
+  };
+  /// Adds queued fragments of the same edge to the batch that was just taken, up to `most` records. Returns the channel of each
+  /// fragment, including the first.
+  std::vector<std::uint32_t> merge_fragments(GateEvent& taken, Span edge, std::size_t most);
   /// A part of the batch that was taken last goes back to the front of its channel.
   void put_back(BatchPtr batch);
 
@@ -139,6 +147,7 @@ class InputGate {
   static bool may_pass(const Channel& channel, const Barrier& barrier);
   bool blocked(const Channel& channel) const { return alignment_ && channel.reached == alignment_->checkpoint; }
   bool ready(const Channel& channel, const Accepts& accepts) const;
+  bool has_dealt(std::uint32_t input) const;
   std::optional<std::uint32_t> choose(const Accepts& accepts);
   static bool is_behind(const Channel& channel, const Channel& other);
   std::optional<GateEvent> take(std::uint32_t index);

@@ -1,3 +1,4 @@
+#include <weir/dataflow/fragments.hpp>
 #include <weir/dataflow/task_context.hpp>
 
 #include <algorithm>
@@ -368,7 +369,18 @@ bool Task::step_gate() {
   return true;
 }
 
+/// Returns the channels of the fragments, or nothing if the batch stays as it is.
+std::vector<std::uint32_t> Task::merge_fragments(GateEvent& event) {
+  constexpr std::uint32_t kLeastChannels = 4;  // fewer senders fill their batches themselves
+  const TaskInput& input = input_specs_[event.channel];
+  if (input.edge_channels < kLeastChannels || event.batch->size() >= kFragmentRecords || options_.isolating || loop_) return {};
+  if (input.channel.kind != InputChannel::Kind::Ordinary || !input.channel.dealable) return {};
+  const std::uint32_t first = event.channel - input.edge_position;
+  return gate_.merge_fragments(event, {first, first + input.edge_channels}, std::min<std::size_t>(pace_.left(0), options_.credit.batch_records));
+}
+
 void Task::consume(GateEvent event) {
+  const std::vector<std::uint32_t> merged = merge_fragments(event);
   const std::uint64_t records_before = metrics_.records_in;
   metrics_.records_in += event.batch->size();
   consuming_ = event.channel;
@@ -389,14 +401,19 @@ void Task::consume(GateEvent event) {
   consuming_.reset();
   lap();
   const std::int64_t spent = time_or_bytes(lap_ns_ - std::exchange(last_consumed_ns_, lap_ns_), bytes);
-  if (uncredited_[event.channel] > 0) {
-    --uncredited_[event.channel];
+  if (merged.empty()) grant_credit(event.channel, metrics_.records_in - records_before, spent);
+  for (const std::uint32_t channel : merged) grant_credit(channel, metrics_.records_in - records_before, spent);
+}
+
+void Task::grant_credit(std::uint32_t channel, std::size_t records, std::int64_t spent_ns) {
+  if (uncredited_[channel] > 0) {
+    --uncredited_[channel];
     return;
   }
-  Grant grant = windows_[event.channel].consumed(metrics_.records_in - records_before, spent, pace_.turn_size());
+  Grant grant = windows_[channel].consumed(records, spent_ns, pace_.turn_size());
   if (grant.credits == 0) return;
   if (options_.isolating) grant.batch_records = 1;
-  environment_.grant(event.channel, grant);
+  environment_.grant(channel, grant);
 }
 
 /// Of the batch that is being consumed. Credit is granted for its last part.

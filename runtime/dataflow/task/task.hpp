@@ -243,6 +243,8 @@ class Task {
   void on_probe(const Probe& probe);
   bool send_probe();
   void consume(GateEvent event);
+  std::vector<std::uint32_t> merge_fragments(GateEvent& event);
+  void grant_credit(std::uint32_t channel, std::size_t records, std::int64_t spent_ns);
   void enter(std::uint32_t node);
   void activate(std::uint32_t node);
   void note_phase(CheckpointId checkpoint, wire::CheckpointPhase phase);

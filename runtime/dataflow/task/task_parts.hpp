@@ -63,6 +63,8 @@ struct TaskInput {
   std::string sender = {};        // the task at the far end, for messages
   bool remote = false;            // that task runs in another process
   std::size_t dealt = 0;          // the number of leading restored elements that were in flight under another plan
+  std::uint32_t edge_channels = 1;  // of its edge at this task, which are adjacent
+  std::uint32_t edge_position = 0;  // among these
 };
 
 struct TaskOutput {
