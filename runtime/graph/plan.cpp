@@ -6,12 +6,14 @@
 #include <unordered_map>
 #include <utility>
 
+#include <weir/dataflow/in_flight.hpp>
 #include <weir/graph/acknowledged_input.hpp>
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/key_order.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/graph/split_order.hpp>
+#include <weir/graph/wiring.hpp>
 
 namespace weir {
 namespace {
@@ -28,8 +30,7 @@ class Planner {
     for (const NodeId node : topological_order()) place(node);
     connect_vertices();
     find_idle_together();
-    number_tasks();
-    wire_tasks();
+    plan_.tasks = Wiring::make(plan_, {}, UINT32_MAX).ends;
   }
 
  private:
@@ -149,58 +150,12 @@ class Planner {
     }
   }
 
-  void number_tasks() {
-    for (std::uint32_t vertex = 0; vertex < plan_.vertices.size(); ++vertex) {
-      first_task_.push_back(static_cast<std::uint32_t>(plan_.tasks.size()));
-      for (std::uint32_t index = 0; index < plan_.vertices[vertex].parallelism; ++index) {
-        plan_.tasks.push_back({vertex, index, {}, {}, {}, {}});
-      }
-    }
-  }
-
-  void wire_tasks() {
-    for (std::uint32_t number = 0; number < plan_.edges.size(); ++number) {
-      const PlanEdge& edge = plan_.edges[number];
-      const std::uint32_t senders = plan_.vertices[edge.from].parallelism;
-      const std::uint32_t receivers = plan_.vertices[edge.to].parallelism;
-      for (std::uint32_t i = 0; i < senders; ++i) {
-        TaskWiring& sender = plan_.tasks[first_task_[edge.from] + i];
-        const auto out = static_cast<std::uint32_t>(sender.output_edges.size());
-        sender.output_edges.push_back(number);
-        sender.receivers.emplace_back();
-        for (std::uint32_t j = edge.one_to_one ? i : 0; j < (edge.one_to_one ? i + 1 : receivers); ++j) {
-          connect(first_task_[edge.from] + i, out, first_task_[edge.to] + j, number);
-        }
-      }
-    }
-  }
-
-  void connect(std::uint32_t from, std::uint32_t out, std::uint32_t to, std::uint32_t edge) {
-    auto& channels = plan_.tasks[from].receivers[out];
-    TaskWiring& receiver = plan_.tasks[to];
-    const auto sending = static_cast<std::uint32_t>(channels.size());
-    const auto receiving = static_cast<std::uint32_t>(receiver.senders.size());
-    channels.push_back({to, 0, receiving});
-    receiver.senders.push_back({from, out, sending});
-    receiver.input_edges.push_back(edge);
-  }
-
   Plan& plan_;
   std::vector<std::uint32_t> vertex_of_;
-  std::vector<std::uint32_t> first_task_;
 };
 
 std::string channel_label(const Plan& plan, const PlanEdge& edge, std::uint32_t sender, std::uint32_t receiver) {
   return plan.label(edge) + ":" + std::to_string(sender) + ":" + std::to_string(receiver);
-}
-
-/// Records in flight are routed again after a change. That keeps a key's order if the record decides where it goes, and has none to keep
-/// where records are spread anyway. Other edges may carry the keys of the sending task, which nothing in a record tells.
-bool is_dealable(const Plan& plan, const PlanEdge& edge) {
-  using enum Routing::Kind;
-  const Routing::Kind kind = plan.graph_edge(edge).routing.kind;
-  if (kind == Rebalance) return std::ranges::find(plan.rebalanced, edge.graph_edge) == plan.rebalanced.end();
-  return kind == Key || kind == Custom || kind == Shuffle;
 }
 
 std::vector<NodeInput> inputs_of_node(const JobGraph& graph, NodeId node, const EdgeShape& shape) {
@@ -247,6 +202,21 @@ std::string Plan::task_name(std::uint32_t task) const {
   const TaskWiring& wiring = tasks[task];
   return name(wiring.vertex) + " (" + std::to_string(wiring.index + 1) + "/" +
          std::to_string(vertices[wiring.vertex].parallelism) + ")";
+}
+
+std::uint32_t Plan::first_task(std::uint32_t vertex) const {
+  std::uint32_t first = 0;
+  for (std::uint32_t before = 0; before < vertex; ++before) first += vertices[before].parallelism;
+  return first;
+}
+
+/// Records in flight are routed again after a change. That keeps a key's order if the record decides where it goes, and has none to keep
+/// where records are spread anyway. Other edges may carry the keys of the sending task, which nothing in a record tells.
+bool Plan::is_dealable(const PlanEdge& edge) const {
+  using enum Routing::Kind;
+  const Routing::Kind kind = graph_edge(edge).routing.kind;
+  if (kind == Rebalance) return std::ranges::find(rebalanced, edge.graph_edge) == rebalanced.end();
+  return kind == Key || kind == Custom || kind == Shuffle;
 }
 
 EdgeShape Plan::shape(const PlanEdge& edge) const {
@@ -377,15 +347,13 @@ std::vector<IdleGroups> idle_groups(const Plan& plan, const TaskWiring& wiring) 
     const auto shuffled = std::ranges::find_if(origins, [&](const auto& other) {
       return other.second == own->second && plan.vertices[plan.edges[other.first].from].idle_together;
     });
-    const auto has_all_senders = [&] {
-      return std::cmp_equal(std::ranges::count(wiring.input_edges, own->first), plan.vertices[from].parallelism);
-    };
+    const bool has_all_senders = !plan.edges[own->first].one_to_one || plan.vertices[from].parallelism == 1;
     const auto of_sender = [&](std::optional<std::uint32_t> shuffled_group) {
       const auto next = static_cast<std::uint32_t>(plan.edges.size() + sender_groups.size());
       return IdleGroups{sender_groups.try_emplace({wiring.senders[channel].task, shuffled_group}, next).first->second, shuffled_group};
     };
     if (together) groups[channel].own = shuffled->first;
-    else if (shuffled != origins.end() && has_all_senders()) groups[channel] = of_sender(shuffled->first);
+    else if (shuffled != origins.end() && has_all_senders) groups[channel] = of_sender(shuffled->first);
     else if (std::ranges::count_if(origins, is_sibling) > 1) groups[channel] = of_sender(std::nullopt);
   }
   return groups;
@@ -393,14 +361,17 @@ std::vector<IdleGroups> idle_groups(const Plan& plan, const TaskWiring& wiring) 
 
 }  // namespace
 
-std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
-  const TaskWiring& wiring = tasks[task];
+std::vector<TaskInput> Plan::make_inputs(std::uint32_t task, const std::vector<TaskWiring>& ends) const {
+  TaskWiring wiring = ends[task];
+  for (ChannelEnd& sender : wiring.senders) {
+    if (sender.task >= tasks.size()) sender.task = ends[sender.task].senders.front().task;  // who stands for the combiner's group
+  }
   const std::vector<IdleGroups> groups = idle_groups(*this, wiring);
   std::vector<TaskInput> inputs;
   for (std::size_t channel = 0; channel < wiring.senders.size(); ++channel) {
     const PlanEdge& edge = edges[wiring.input_edges[channel]];
     const GraphEdge& e = graph_edge(edge);
-    InputChannel spec{e.input, e.channel, groups[channel].own, is_dealable(*this, edge), edge.one_to_one};
+    InputChannel spec{e.input, e.channel, groups[channel].own, is_dealable(edge), edge.one_to_one};
     if (spec.keeps_time()) spec.shuffled_group = groups[channel].shuffled;
     inputs.push_back({spec,
                       channel_label(*this, edge, tasks[wiring.senders[channel].task].index, wiring.index),
@@ -409,22 +380,25 @@ std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
     const auto siblings = std::ranges::equal_range(wiring.input_edges, wiring.input_edges[channel]);
     inputs.back().edge_channels = static_cast<std::uint32_t>(siblings.size());
     inputs.back().edge_position = static_cast<std::uint32_t>(&wiring.input_edges[channel] - siblings.data());
+    inputs.back().combined = ends[task].senders[channel].task >= tasks.size();
   }
   return inputs;
 }
 
-std::vector<TaskOutput> Plan::make_outputs(std::uint32_t task) const {
-  const TaskWiring& wiring = tasks[task];
+std::vector<TaskOutput> Plan::make_outputs(std::uint32_t task, const std::vector<TaskWiring>& ends) const {
+  const TaskWiring& wiring = ends[task];
   std::vector<TaskOutput> outputs;
   for (std::size_t out = 0; out < wiring.output_edges.size(); ++out) {
     const PlanEdge& edge = edges[wiring.output_edges[out]];
     const GraphEdge& e = graph_edge(edge);
     const auto factory = e.routing.partitioner(shape(edge));
     TaskOutput output{factory(wiring.index), static_cast<std::uint32_t>(wiring.receivers[out].size()), {}, e.channel, e.in_loop};
-    output.dealable = is_dealable(*this, edge);
+    output.dealable = is_dealable(edge);
     output.separates_splits = separates_splits(graph, e);
     for (const ChannelEnd& end : wiring.receivers[out]) {
-      output.labels.push_back(channel_label(*this, edge, wiring.index, tasks[end.task].index));
+      const bool is_combiner = end.task >= tasks.size();
+      if (is_combiner) output.combined_receivers = vertices[edge.to].parallelism;
+      output.labels.push_back(channel_label(*this, edge, wiring.index, is_combiner ? kAnyReceiver : tasks[end.task].index));
     }
     outputs.push_back(std::move(output));
   }

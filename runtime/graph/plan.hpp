@@ -82,6 +82,9 @@ struct Plan {
   /// The names of a vertex's operators, joined: "readings -> event_time -> parse".
   std::string name(std::uint32_t vertex) const;
   std::string task_name(std::uint32_t task) const;
+  std::uint32_t first_task(std::uint32_t vertex) const;
+  /// As in InputChannel.
+  bool is_dealable(const PlanEdge& edge) const;
   EdgeShape shape(const PlanEdge& edge) const;
   KeyRanges ranges(std::uint32_t vertex) const;
   KeyGroupRange groups_of(std::uint32_t task) const { return ranges(tasks[task].vertex).of(tasks[task].index); }
@@ -93,8 +96,11 @@ struct Plan {
   /// The parts of a task without stored state, ready for Task's constructor.
   std::vector<TaskNode> make_nodes(std::uint32_t task) const;
   TaskPorts make_ports(std::uint32_t task) const;
-  std::vector<TaskInput> make_inputs(std::uint32_t task) const;
-  std::vector<TaskOutput> make_outputs(std::uint32_t task) const;
+  std::vector<TaskInput> make_inputs(std::uint32_t task) const { return make_inputs(task, tasks); }
+  std::vector<TaskOutput> make_outputs(std::uint32_t task) const { return make_outputs(task, tasks); }
+  /// The same with the ends of a Wiring, which may include combiners.
+  std::vector<TaskInput> make_inputs(std::uint32_t task, const std::vector<TaskWiring>& ends) const;
+  std::vector<TaskOutput> make_outputs(std::uint32_t task, const std::vector<TaskWiring>& ends) const;
 
   /// The plan for people: numbered chains with their operators, and below each where its records go and by which routing.
   std::string to_text() const;

@@ -183,9 +183,10 @@ struct Deploy {
   std::uint64_t job_hash = 0;                 // this and the next: dataflow/job_generation.hpp
   std::uint64_t generation = 0;
   bool relays_lanes = false;  // all nodes know the messages of lane_messages.hpp
+  bool combines = false;  // all nodes know the combiners of graph/wiring.hpp
 };
 WEIR_LAZY_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved, upgraded, job_hash, generation,
-                 relays_lanes);
+                 relays_lanes, combines);
 
 /// Before Deploy, while the attempt before still runs: the worker's successors take in the checkpoint that this names.
 struct Follow {

@@ -416,7 +416,7 @@ class Job final : private ChangeEnvironment {
     attempt_->tell_all(message::Complete{complete.checkpoint});
   }
   void carry_out(const effect::GiveUp& given_up) {
-    attempt_->tell_all(message::Abandon{given_up.checkpoint});
+    attempt_->abandon(given_up.checkpoint);
     newest_.reset();
     if (options_.writer) self_->send(options_.writer, message::GiveUp{attempt_->number(), given_up.checkpoint});
     if (savepoint_ && savepoint_->checkpoint == given_up.checkpoint) on_savepoint_written({savepoint_->directory, given_up.why});

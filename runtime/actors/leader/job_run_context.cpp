@@ -97,6 +97,7 @@ std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWo
                  std::to_string(backup::restore_epoch(environment.state().entries())));
   deploy.generation = generation;
   deploy.relays_lanes = environment.all_speak(kProtocolOfLanes);
+  deploy.combines = environment.all_speak(kProtocolOfCombiners);
   if (state) deploy.manifest = as_text(encode(*state));
   if (deploy.manifest.empty()) deploy.savepoint = record().spec.from_savepoint;
   std::map<ClusterNodeId, wire::Deploy> all;

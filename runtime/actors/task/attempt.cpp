@@ -4,6 +4,7 @@
 
 #include <caf/all.hpp>
 
+#include <weir/actors/combiner_actor.hpp>
 #include <weir/actors/task_actor.hpp>
 #include <weir/base/process_memory.hpp>
 
@@ -45,6 +46,7 @@ Attempt::Attempt(caf::event_based_actor* supervisor, AttemptOptions options) : s
 
 void Attempt::spawn(const std::vector<bool>& here, const JobSettings& settings, const Predecessors& before) {
   settings_ = settings;
+  exchange_ = std::make_shared<SharedExchange>(Wiring::make(*options_.plan, options_.worker_of_task, options_.most_direct_receivers));
   sampler_.emplace(options_.board, here);
   const std::size_t together = within_memory_limit(kStoringBytes);
   storing_bytes_ = std::max(kLeastStoringBytes, together / std::max<std::size_t>(1, std::count(here.begin(), here.end(), true)));
@@ -60,6 +62,34 @@ void Attempt::spawn(const std::vector<bool>& here, const JobSettings& settings, 
     fresh_[task] = true;
     tasks_[task] = supervisor_->spawn<caf::monitored>(task_actor, options_of(task));
     alive_.insert(tasks_[task].address());
+  }
+  spawn_combiners();
+}
+
+void Attempt::spawn_combiners() {
+  const Wiring& wiring = exchange_->wiring;
+  for (std::uint32_t end = wiring.tasks; end < wiring.ends.size(); ++end) {
+    const std::uint32_t sender = wiring.task_of(end);
+    combiners_.push_back(tasks_[sender] ? supervisor_->spawn(combiner_actor, end, options_of(sender)) : nullptr);
+  }
+}
+
+/// Nobody waits for their end, because they have no effect outside the attempt.
+void Attempt::end_combiners() {
+  for (const caf::actor& combiner : combiners_) {
+    if (combiner) supervisor_->send_exit(combiner, caf::exit_reason::kill);
+  }
+}
+
+std::vector<caf::actor> Attempt::ends() const {
+  std::vector<caf::actor> ends = tasks_;
+  ends.insert(ends.end(), combiners_.begin(), combiners_.end());
+  return ends;
+}
+
+void Attempt::abandon(CheckpointId checkpoint) {
+  for (const caf::actor& actor : ends()) {
+    if (actor) supervisor_->send(actor, message::Abandon{checkpoint});
   }
 }
 
@@ -124,7 +154,8 @@ void Attempt::adopt() {
 
 message::Setup Attempt::make_setup(std::uint32_t task, RestoredTask restored) const {
   message::Setup setup;
-  setup.inputs = std::make_shared<std::vector<TaskInput>>(options_.plan->make_inputs(task));
+  setup.inputs = std::make_shared<std::vector<TaskInput>>(options_.plan->make_inputs(task, exchange_->wiring.ends));
+  combine_inputs(restored, options_.plan->tasks[task], exchange_->wiring, task);
   restore_inputs(restored, *setup.inputs);
   if (!fresh_[task]) {
     setup.stays = options_of(task);
@@ -141,16 +172,22 @@ void Attempt::connect(const StoredJob& stored, const std::vector<caf::actor>& li
   adopt();
   const Plan& plan = *options_.plan;
   auto restored = restore_tasks(plan, stored);
+  const Wiring& wiring = exchange_->wiring;
+  const std::vector<caf::actor> actors = ends();
   std::vector<message::Setup> setups(tasks_.size());
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
     if (!tasks_[task]) continue;
     setups[task] = make_setup(task, std::move(restored[task]));
-    const auto& senders = plan.tasks[task].senders;
-    for (std::size_t channel = 0; channel < senders.size(); ++channel) (*setups[task].inputs)[channel].remote = !tasks_[senders[channel].task];
+    const auto& senders = wiring.ends[task].senders;
+    for (std::size_t channel = 0; channel < senders.size(); ++channel)
+      (*setups[task].inputs)[channel].remote = !actors[senders[channel].task];
   }
   const auto peers = std::make_shared<std::vector<message::TaskPeer>>();
-  for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
-    peers->push_back(tasks_[task] ? message::TaskPeer{tasks_[task], false} : message::TaskPeer{links.at(task), true});
+  for (std::uint32_t end = 0; end < actors.size(); ++end) {
+    peers->push_back(actors[end] ? message::TaskPeer{actors[end], false} : message::TaskPeer{links.at(wiring.task_of(end)), true});
+  }
+  for (const caf::actor& combiner : combiners_) {
+    if (combiner) supervisor_->send(combiner, message::ConnectCombiner{peers});
   }
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
     if (!tasks_[task]) continue;
@@ -171,6 +208,7 @@ TaskActorOptions Attempt::options_of(std::uint32_t task) const {
   options.number = task;
   options.attempt = options_.id.attempt;
   options.plan = options_.plan;
+  options.exchange = exchange_;
   options.clock = options_.clock;
   options.board = options_.board;
   options.job = caf::actor_cast<caf::actor>(supervisor_);
@@ -188,12 +226,14 @@ TaskActorOptions Attempt::options_of(std::uint32_t task) const {
 }
 
 void Attempt::kill() {
+  end_combiners();
   for (const caf::actor& actor : tasks_) {
     if (actor && alive_.contains(actor.address())) supervisor_->send_exit(actor, caf::exit_reason::kill);
   }
 }
 
 void Attempt::retire(const std::vector<caf::actor>& staying) {
+  end_combiners();
   for (const caf::actor& actor : staying) {
     supervisor_->demonitor(actor);
     alive_.erase(actor.address());

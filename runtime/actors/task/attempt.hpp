@@ -38,6 +38,8 @@ struct AttemptOptions {
   std::shared_ptr<JobBoard> board;
   caf::actor writer;                 // may be null
   bool relays_lanes = true;          // see dataflow/lane_progress.hpp
+  std::vector<std::uint32_t> worker_of_task = {};  // this and the next: graph/wiring.hpp
+  std::uint32_t most_direct_receivers = kMostDirectReceivers;
 };
 
 /// The tasks of the attempt before, in this process and of the same code.
@@ -86,6 +88,8 @@ class Attempt {
   /// `json` is needed for taps and samples.
   void steer(const wire::Steer& steer, JsonOfBatch json = nullptr);
 
+  void abandon(CheckpointId checkpoint);
+
   template <class Message>
   void tell_all(const Message& message) {
     for (const caf::actor& actor : tasks_) {
@@ -98,6 +102,8 @@ class Attempt {
   std::shared_ptr<const JobBoard> board() const { return options_.board; }
   /// Of all tasks of the plan; null where they are not here.
   const std::vector<caf::actor>& tasks() const { return tasks_; }
+  /// The same, followed by the combiners.
+  std::vector<caf::actor> ends() const;
   /// Whether what is being handled came from this task of this attempt.
   bool sent_by(std::uint32_t task) const;
   /// The task whose actor is down, if it was one of these.
@@ -109,12 +115,16 @@ class Attempt {
 
   void begin_round(const Manifest& manifest, std::uint64_t piece_bytes);
   void skip_recovered();
+  void spawn_combiners();
+  void end_combiners();
   TaskActorOptions options_of(std::uint32_t task) const;
   message::Setup make_setup(std::uint32_t task, RestoredTask restored) const;
 
   caf::event_based_actor* supervisor_;
   AttemptOptions options_;
   std::vector<caf::actor> tasks_;
+  std::shared_ptr<SharedExchange> exchange_;  // shared with the actors
+  std::vector<caf::actor> combiners_;         // null where they are not here
   std::set<caf::actor_addr> alive_;
   JobSettings settings_;
   std::size_t storing_bytes_ = 0;  // of each task

@@ -73,7 +73,7 @@ class Link {
       const Grant grant{static_cast<std::uint32_t>(item.number), static_cast<std::uint32_t>(item.second)};
       self_->send(task, message::Credit{item.edge, item.channel, grant, options_.attempt});
     } else {
-      self_->send(task, message::Arrived{item, frame, blob});
+      self_->send(task, message::Arrived{item, frame, blob, options_.attempt});
     }
     return true;
   }

@@ -33,7 +33,7 @@ struct LinkOptions {
   std::uint64_t job = 0;
   std::uint64_t attempt = 0;
   std::uint32_t self = 0;         // which worker is at this end
-  std::shared_ptr<const std::vector<caf::actor>> tasks;  // of the plan; null where they are not here. Shared with the worker
+  std::shared_ptr<const std::vector<caf::actor>> tasks;  // and combiners; null where they are not here. Shared with the worker
   caf::actor worker;              // hears Linked and LinkLost
   std::uint32_t peer = 0;         // which worker is at the other end
   std::size_t window_bytes = 4 << 20;
@@ -66,6 +66,7 @@ struct Arrived {
   wire::FrameItem item;
   std::shared_ptr<const std::vector<std::byte>> frame;  // shared by the elements of the frame
   std::span<const std::byte> blob;                      // the item's, in the frame
+  std::uint64_t attempt = 0;
 };
 
 }  // namespace message

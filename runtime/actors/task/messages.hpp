@@ -36,7 +36,7 @@ struct TaskPeer {
 
 // To a task.
 struct Setup {
-  std::shared_ptr<const std::vector<TaskPeer>> peers;  // of all tasks of the plan; shared by the tasks of the attempt
+  std::shared_ptr<const std::vector<TaskPeer>> peers;  // of all ends of the wiring; shared by the tasks of the attempt
   std::shared_ptr<std::vector<TaskNode>> nodes;    // for the receiver alone to move from
   std::shared_ptr<std::vector<TaskInput>> inputs;
   std::optional<ProcessingTime> before;            // of the steady clock: later is too late
@@ -62,6 +62,7 @@ struct Delivery {
 };
 struct Deliver {
   std::shared_ptr<std::vector<Delivery>> parcel;
+  std::uint64_t attempt = 0;  // as in Credit
 };
 struct Credit {
   std::uint32_t edge;

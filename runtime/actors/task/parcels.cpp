@@ -5,15 +5,43 @@
 
 #include <caf/event_based_actor.hpp>
 
+#include <weir/actors/bounded_stream.hpp>
+#include <weir/actors/hang_guard.hpp>
 #include <weir/actors/link_actor.hpp>
+#include <weir/base/exception_text.hpp>
+#include <weir/base/text.hpp>
 
 namespace weir {
 namespace {
 
 constexpr std::ptrdiff_t kBatches = CreditOptions().window / 2;  // of a channel: the receiver works on them while the sender makes as many
 constexpr std::size_t kElements = 64;                            // where every record moves the watermark
+constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
 }  // namespace
+
+void Parcels::connect(std::shared_ptr<const std::vector<message::TaskPeer>> peers, const TaskActorOptions& options) {
+  peers_ = std::move(peers);
+  plan_ = options.plan;
+  attempt_ = options.attempt;
+}
+
+/// The sender encodes, since links and the middleman have all channels to serve. A message that is too long would break the connection,
+/// in each attempt anew.
+void Parcels::send(const ChannelEnd& receiver, Element element) {
+  const message::TaskPeer& peer = (*peers_)[receiver.task];
+  if (!peer.remote) return add(peer.actor, message::Delivery{receiver.channel, std::move(element)});
+  wire::EncodedItem item = wire::encode_element(receiver.task, receiver.channel, element, steady_ns());
+  if (item.blob.size() <= kLargestBatch) return add(peer.actor, std::move(item));
+  throw Failure("a batch for '" + plan_->task_name(receiver.task) + "' has " + bytes_text(item.blob.size()) + ", and at most " +
+                bytes_text(kLargestBatch) + " can be sent to another worker at once: make its records smaller");
+}
+
+void Parcels::grant(const ChannelEnd& sender, const Grant& grant) {
+  const message::TaskPeer& peer = (*peers_)[sender.task];
+  if (peer.remote) return add(peer.actor, wire::encode_credit(sender.task, sender.edge, sender.channel, grant));
+  self_->send(peer.actor, message::Credit{sender.edge, sender.channel, grant, attempt_});
+}
 
 void Parcels::add(const caf::actor& task, message::Delivery delivery) {
   ForTask& parcel = tasks_[task];
@@ -37,7 +65,7 @@ void Parcels::hand_over() {
 }
 
 void Parcels::hand_over(const caf::actor& task, ForTask& parcel) {
-  if (!parcel.empty()) self_->send(task, message::Deliver{std::make_shared<ForTask>(std::exchange(parcel, {}))});
+  if (!parcel.empty()) self_->send(task, message::Deliver{std::make_shared<ForTask>(std::exchange(parcel, {})), attempt_});
 }
 
 void Parcels::hand_over(const caf::actor& link, ForLink& parcel) {

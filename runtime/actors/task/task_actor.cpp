@@ -7,7 +7,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/alarms.hpp>
-#include <weir/actors/bounded_stream.hpp>
+#include <weir/actors/combiner_actor.hpp>
 #include <weir/actors/credit_wait.hpp>
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/machine_clocks.hpp>
@@ -33,7 +33,6 @@ constexpr std::chrono::seconds kRetirementTimeout(3);    // the job is paused me
 constexpr std::int64_t kLongRunNs = 3'000'000;           // longer than a task of quick steps ever runs
 constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a moment without a thread costs little
 constexpr std::chrono::microseconds kStepAside(50);      // in which the actor's turn ends
-constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
 class TaskShell final : public TaskEnvironment, public TaskClocks, private CrashSite {
  public:
@@ -44,11 +43,11 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     if (setup.before && steady_now() >= *setup.before) {
       return self_->send(options_.job, message::TooLate{options_.number, std::move(setup)});
     }
-    peers_ = setup.peers;
     const CrashNote note(*this);
     guarded([&] {
       if (setup.stays) stay(std::move(*setup.stays));
-      std::vector<TaskOutput> outputs = options_.plan->make_outputs(options_.number);
+      parcels_.connect(setup.peers, options_);
+      std::vector<TaskOutput> outputs = options_.plan->make_outputs(options_.number, options_.exchange->wiring.ends);
       if (setup.nodes) views_.find_views(*setup.nodes);
       if (setup.nodes)
         task_ = std::make_unique<Task>(options_.task, std::move(*setup.nodes), std::move(*setup.inputs), std::move(outputs), *this);
@@ -167,14 +166,16 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     guarded([&] { reporter_.measure(*task_); });
   }
 
-  void deliver(std::vector<message::Delivery>& parcel) {
+  void deliver(const message::Deliver& deliver) {
+    if (deliver.attempt != options_.attempt) return;
     with_task([&](Task& task) {
-      for (auto& [channel, element] : parcel) task.on_element(channel, std::move(element));
+      for (auto& [channel, element] : *deliver.parcel) task.on_element(channel, std::move(element));
     });
   }
 
   /// An element from another worker.
   void arrived(const message::Arrived& arrived) {
+    if (arrived.attempt != options_.attempt) return;
     with_task([&](Task& task) {
       const std::uint32_t channel = arrived.item.channel;
       if (channel >= wiring().input_edges.size()) throw Failure("a frame names input channel " + std::to_string(channel) + ", which does not exist");
@@ -284,16 +285,10 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   }
 
   void send(std::uint32_t edge, std::uint32_t channel, Element element) override {
-    const ChannelEnd& end = wiring().receivers[edge][channel];
-    const message::TaskPeer& peer = (*peers_)[end.task];
-    if (peer.remote) return parcels_.add(peer.actor, encoded(end, element));
-    parcels_.add(peer.actor, message::Delivery{end.channel, std::move(element)});
+    parcels_.send(wiring().receivers[edge][channel], std::move(element));
   }
   void grant(std::uint32_t channel, const Grant& grant) override {
-    const ChannelEnd& end = wiring().senders[channel];
-    const message::TaskPeer& peer = (*peers_)[end.task];
-    if (peer.remote) return parcels_.add(peer.actor, wire::encode_credit(end.task, end.edge, end.channel, grant));
-    self_->send(peer.actor, message::Credit{end.edge, end.channel, grant, options_.attempt});
+    parcels_.grant(wiring().senders[channel], grant);
   }
   bool await_credit() override {
     parcels_.hand_over();
@@ -372,7 +367,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   enum class Retirement : std::uint8_t { No, AwaitsUpload, Done };
 
   TaskCell& cell() { return reporter_.cell(); }
-  const TaskWiring& wiring() const { return options_.plan->tasks[options_.number]; }
+  const TaskWiring& wiring() const { return options_.exchange->wiring.ends[options_.number]; }
   /// All of them while they are opened.
   std::string_view crash_site() const noexcept override { return task_ ? task_->running_operator() : operators_; }
 
@@ -422,15 +417,6 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
       throw Failure("credit for channel " + std::to_string(credit.channel) + " of output " + std::to_string(credit.edge) +
                     ", which does not exist");
     task_->on_grant(credit.edge, credit.channel, credit.grant);
-  }
-
-  /// For a task of another worker: encoded here, since links and the middleman have all channels to serve.
-  /// A message that is too long would break the connection, in each attempt anew.
-  wire::EncodedItem encoded(const ChannelEnd& end, const Element& element) const {
-    wire::EncodedItem item = wire::encode_element(end.task, end.channel, element, ticks_ns());
-    if (item.blob.size() <= kLargestBatch) return item;
-    throw Failure("a batch for '" + options_.plan->task_name(end.task) + "' has " + bytes_text(item.blob.size()) + ", and at most " +
-                  bytes_text(kLargestBatch) + " can be sent to another worker at once: make its records smaller");
   }
 
   void schedule() {
@@ -484,7 +470,6 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   TaskActorOptions options_;
   std::shared_ptr<const Plan> made_by_ = options_.plan;  // operators may refer to their factories
   std::string operators_;  // of the task
-  std::shared_ptr<const std::vector<message::TaskPeer>> peers_;
   std::map<std::string, LaneProgress> lanes_;  // by sink; outlives the threads of the task's sinks
   std::unique_ptr<Task> task_;
   bool running_ = false;    // told to go
@@ -521,7 +506,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
   // Owned by the behaviour's handlers; gone when the actor is.
   auto shell = std::make_shared<TaskShell>(self, std::move(options));
   return {
-      [shell](message::Deliver& deliver) { shell->deliver(*deliver.parcel); },
+      [shell](const message::Deliver& deliver) { shell->deliver(deliver); },
       [shell](const message::Arrived& arrived) { shell->arrived(arrived); },
       [shell](const message::Credit& credit) { shell->credit(credit); },
       [shell](const message::Run&) { shell->run(); },
@@ -545,6 +530,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::ReadViews& read) { shell->read_views(read); },
       [shell](const message::WantCut&) { shell->want_cut(); },
       [shell](const message::CutComplete& cut) { shell->cut_complete(cut.checkpoint); },
+      [shell](const message::CombinerFailed& failed) { shell->with_task([&](Task&) { std::rethrow_exception(failed.error); }); },
       [shell](const message::Go&) { shell->go(); },
   };
 }

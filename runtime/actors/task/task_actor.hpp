@@ -14,13 +14,23 @@
 #include <weir/base/clock.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/graph/plan.hpp>
+#include <weir/graph/wiring.hpp>
 
 namespace weir {
+
+/// What the tasks and the combiners of an attempt in one process share. Thread-safe.
+struct SharedExchange {
+  explicit SharedExchange(Wiring made) : wiring(std::move(made)), blocking_receivers(wiring.ends.size()) {}
+
+  const Wiring wiring;
+  std::vector<std::atomic<std::uint32_t>> blocking_receivers;  // by end: the receiver that a combiner last waited for
+};
 
 struct TaskActorOptions {
   std::uint32_t number = 0;             // of all tasks of the plan
   std::uint64_t attempt = 0;            // to which the task belongs
   std::shared_ptr<const Plan> plan;     // shared by the tasks of an attempt
+  std::shared_ptr<SharedExchange> exchange;  // likewise
   const Clock* clock = nullptr;         // outlives the actor
   std::shared_ptr<JobBoard> board;      // shared with whoever watches the job
   TaskOptions task;

@@ -11,9 +11,12 @@ namespace {
 constexpr std::uint64_t kReportsPerStateSample = 64;
 constexpr Duration kBetweenStateSamples{500};  // the maximum, for a backpressured task that rarely runs
 
-TaskLayout layout_of_task(const Plan& plan, const TaskWiring& wiring, const Task& task) {
-  TaskLayout layout{task.operator_metrics(), wiring.input_edges};
-  for (const ChannelEnd& sender : wiring.senders) layout.senders.push_back(sender.task);
+TaskLayout layout_of_task(const TaskActorOptions& options, const Task& task) {
+  const Plan& plan = *options.plan;
+  const TaskWiring& wiring = plan.tasks[options.number];
+  const Wiring& wired = options.exchange->wiring;
+  TaskLayout layout{task.operator_metrics(), wired.ends[options.number].input_edges};
+  for (const ChannelEnd& sender : wired.ends[options.number].senders) layout.senders.push_back(wired.task_of(sender.task));
   const std::vector<NodeId>& chain = plan.vertices[wiring.vertex].nodes;
   for (std::size_t index = 0; index < wiring.output_edges.size(); ++index) {
     const GraphEdge& edge = plan.graph_edge(plan.edges[wiring.output_edges[index]]);
@@ -31,7 +34,7 @@ TaskLayout layout_of_task(const Plan& plan, const TaskWiring& wiring, const Task
 void TaskReporter::open(Task& task, std::function<void()> ask_to_measure) {
   reports_ = 0;
   cell().operators.show(task.operator_metrics());
-  cell().meter.open(layout_of_task(*options_.plan, options_.plan->tasks[options_.number], task));
+  cell().meter.open(layout_of_task(options_, task));
   cell().meter.show_stored(stored_sizes_.bytes());
   task.count_in(cell().meter);
   cell().bell.connect(std::move(ask_to_measure));
@@ -57,7 +60,12 @@ void TaskReporter::begin_call(std::int64_t now_ns) {
 void TaskReporter::leave(const Task& task, std::int64_t now_ns, TimeState::Kind otherwise) {
   if (!counting_) return;
   cell().run.end();
-  const TimeState state = task.waiting_state();
+  TimeState state = task.waiting_state();
+  if (state.kind == TimeState::Kind::Backpressured) {
+    const SharedExchange& exchange = *options_.exchange;
+    const std::uint32_t end = exchange.wiring.ends[options_.number].receivers[state.output][state.channel].task;
+    if (exchange.wiring.is_combiner(end)) state.channel = exchange.blocking_receivers[end].load(std::memory_order_relaxed);
+  }
   cell().meter.enter(now_ns, state.kind == TimeState::Kind::Idle ? TimeState{otherwise} : state);
 }
 
@@ -120,6 +128,7 @@ void TaskReporter::report(Task& task) {
 
 void TaskReporter::measure(Task& task) {
   task.measure();
+  if (task.blocked()) leave(task, steady_ns(), TimeState::Kind::Idle);  // a combiner may wait for another receiver by now
   show_state_and_skew(task);
 }
 

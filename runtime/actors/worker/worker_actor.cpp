@@ -344,7 +344,7 @@ class Worker {
       if (here_[task]) guard_.watch(plan_->task_name(task), std::shared_ptr<const CallCell>(board_, &board_->tasks[task].call));
     }
     spawn_tasks();
-    links_.open(deploy, attempt_->tasks());
+    links_.open(deploy, attempt_->ends());
     self_->delayed_send(self_, kFiguresEvery, ReportFigures{});  // also while it follows: a leader that does not need it ends it
   }
 
@@ -356,7 +356,7 @@ class Worker {
                              options_.node, board_};
     writer_ = self_->spawn<caf::monitored>(part_writer_actor, std::move(writer));
     attempt_ = std::make_unique<Attempt>(
-        self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_, deploy_->relays_lanes});
+        self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_, deploy_->relays_lanes, deploy_->worker_of_task, deploy_->combines ? kMostDirectReceivers : UINT32_MAX});
     settings_.isolating = deploy_->isolating;
     attempt_->spawn(here_, settings_, std::exchange(options_.predecessors, {}));
     for (std::size_t task = 0; task < here_.size(); ++task) {
@@ -564,7 +564,7 @@ class Worker {
   }
 
   void on_give_up(const wire::GiveUp& given_up) {
-    attempt_->tell_all(message::Abandon{given_up.checkpoint});
+    attempt_->abandon(given_up.checkpoint);
     self_->send(writer_, message::GiveUp{options_.attempt, given_up.checkpoint});
   }
 

@@ -54,8 +54,9 @@ std::optional<Holder> holder_from(const JobPicture& picture, std::uint32_t task)
       if (now.chain[op].event_time && !behind_need) return Holder{task, op, *now.chain[op].event_time};
     }
     if (steps > 0 && picture.is_source(picture.vertex_of(task))) return Holder{task};
-    if (!now.watermark_holder) break;
-    task = *now.watermark_holder;
+    const std::optional<std::uint32_t> holder = watermark_holder_of(picture, now);
+    if (!holder) break;
+    task = *holder;
   }
   return std::nullopt;
 }

@@ -24,7 +24,7 @@ std::string holder_of(const JobPicture& picture, const TaskSpan& span) {
   }
   const bool has_watermark = EventTime{span.now->watermark_ms} != EventTime::min();
   if (!has_watermark && std::ranges::none_of(span.now->chain, &OperatorProfile::needs_watermark)) return "";  // as without event time
-  const std::optional<std::uint32_t> holder = span.now->watermark_holder;
+  const std::optional<std::uint32_t> holder = watermark_holder_of(picture, *span.now);
   return holder && *holder < picture.tasks.size() ? picture.shape.task_name(*holder) : "";
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/coordination/phrases.hpp>
+#include <weir/graph/wiring.hpp>
 #include <weir/state/key_ranges.hpp>
 
 namespace weir::diagnosis {
@@ -179,6 +180,25 @@ std::string task_text(const JobShape& shape, std::uint32_t task, std::size_t op)
   const std::string name = phrase::name(vertex.operators[op].name);
   const std::string place = "task " + std::to_string(shape.tasks[task].index + 1) + "/" + std::to_string(vertex.parallelism) + " of ";
   return (vertex.parallelism == 1 ? "" : place) + name;
+}
+
+std::optional<std::uint32_t> watermark_holder_of(const JobPicture& picture, const wire::TaskFigures& task) {
+  std::optional<std::uint32_t> holder = task.watermark_holder;
+  if (!holder || std::max(*holder, task.task) >= picture.tasks.size()) return holder;
+  const std::uint32_t from = picture.vertex_of(*holder);
+  const std::uint32_t to = picture.vertex_of(task.task);
+  if (picture.shape.vertices[to].parallelism <= kMostDirectReceivers || std::ranges::count(picture.shape.edges, ShapeEdge{from, to}) > 0)
+    return holder;
+  // A sender whose watermark is behind the task's is idle.
+  std::int64_t lowest_ms = INT64_MAX;
+  const std::uint32_t first = *holder - picture.shape.tasks[*holder].index;
+  for (std::uint32_t sender = first; sender < first + picture.shape.vertices[from].parallelism; ++sender) {
+    const std::optional<TaskSpan>& span = picture.tasks[sender];
+    if (!span || span->now->watermark_ms < task.watermark_ms || span->now->watermark_ms >= lowest_ms) continue;
+    lowest_ms = span->now->watermark_ms;
+    holder = sender;
+  }
+  return holder;
 }
 
 }  // namespace weir::diagnosis

@@ -103,4 +103,7 @@ std::string calls_text(const CallSum& calls, const std::string& peer);
 /// Returns "task 4/8 of 'sessions'", or "'sessions'" at parallelism 1. `op` is an index into the task's chain.
 std::string task_text(const JobShape& shape, std::uint32_t task, std::size_t op = 0);
 
+/// The upstream task that holds back a task's watermark. Behind combiners, a task knows only the vertex.
+std::optional<std::uint32_t> watermark_holder_of(const JobPicture& picture, const wire::TaskFigures& task);
+
 }  // namespace weir::diagnosis

@@ -9,6 +9,7 @@
 #include <weir/coordination/deal_rows.hpp>
 #include <weir/coordination/shared_source_state.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/fragments.hpp>
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/inserted_operators.hpp>
@@ -58,6 +59,12 @@ bool has_records_of_unknown_keys(const StoredTask& task) {
     return chunk.block.rows > 0 &&
            std::ranges::count(task.chunks, annotation_name(kUnknownKeysSubject + chunk.table), &StateChunk::table) > 0;
   });
+}
+
+void add_fragment(BatchPtr fragment, std::vector<Element>& batches) {
+  AnyBatch* last = batches.empty() ? nullptr : std::get<BatchPtr>(batches.back()).get();
+  if (last != nullptr && last->size() < kFragmentRecords && can_merge(*last, *fragment)) merge_batch(*fragment, *last);
+  else batches.emplace_back(std::move(fragment));
 }
 
 class Restorer {
@@ -209,17 +216,18 @@ class Restorer {
   }
 
   void restore_element(const ChannelLabel& label, const StateChunk& chunk) {
-    if (!unchanged_ && is_watermark(chunk)) return;
-    const auto found = std::find_if(plan_.edges.begin(), plan_.edges.end(),
-                                    [&](const PlanEdge& edge) { return plan_.label(edge) == label.edge; });
+    const bool is_routed = label.receiver != kAnyReceiver;
+    if ((!unchanged_ || !is_routed) && is_watermark(chunk)) return;
+    const auto found =
+        std::find_if(plan_.edges.begin(), plan_.edges.end(), [&](const PlanEdge& edge) { return plan_.label(edge) == label.edge; });
     if (found == plan_.edges.end()) return restore_fused(label, chunk);
     const PlanEdge& edge = *found;
     const GraphEdge& graph_edge = plan_.graph_edge(edge);
     Element element = in_flight_element(chunk, *graph_edge.type);
-    if (unchanged_ && label.place != ChannelLabel::Place::Dealt) {
+    if (is_routed && unchanged_ && label.place != ChannelLabel::Place::Dealt) {
       const ChannelEnd end = channel(edge, label.sender, label.receiver);
       tasks_[end.task].inputs[end.channel].push_back(std::move(element));
-    } else if (runs_as_before(graph_edge.to, edge.to)) {
+    } else if (is_routed && runs_as_before(graph_edge.to, edge.to)) {
       deal(edge, label.receiver, take_batch(element));
     } else {
       reroute(edge, label.sender % plan_.vertices[edge.from].parallelism, take_batch(element));
@@ -288,16 +296,14 @@ class Restorer {
   /// The receiving end.
   ChannelEnd channel(const PlanEdge& edge, std::uint32_t sender, std::uint32_t receiver) const {
     const auto number = static_cast<std::uint32_t>(&edge - plan_.edges.data());
-    for (std::uint32_t task = 0; task < plan_.tasks.size(); ++task) {
-      const TaskWiring& wiring = plan_.tasks[task];
-      if (wiring.vertex != edge.to || wiring.index != receiver) continue;
-      for (std::size_t input = 0; input < wiring.senders.size(); ++input) {
-        const bool same = wiring.input_edges[input] == number && plan_.tasks[wiring.senders[input].task].index == sender;
-        if (same) return {task, 0, static_cast<std::uint32_t>(input)};
-      }
+    if (receiver < plan_.vertices[edge.to].parallelism &&
+        (edge.one_to_one ? sender == receiver : sender < plan_.vertices[edge.from].parallelism)) {
+      const TaskWiring& wiring = plan_.tasks[plan_.first_task(edge.from) + sender];
+      const auto output = static_cast<std::size_t>(std::ranges::find(wiring.output_edges, number) - wiring.output_edges.begin());
+      return wiring.receivers[output][edge.one_to_one ? 0 : receiver];
     }
-    throw Failure("the checkpoint is corrupt: channel " + std::to_string(sender) + " to " + std::to_string(receiver) +
-                  " of '" + plan_.label(edge) + "' does not exist");
+    throw Failure("the checkpoint is corrupt: channel " + std::to_string(sender) + " to " + std::to_string(receiver) + " of '" +
+                  plan_.label(edge) + "' does not exist");
   }
 
   const Plan& plan_;
@@ -326,6 +332,29 @@ void StoredJob::add(const std::string& operator_name, const PartReference& part,
 }
 
 std::vector<RestoredTask> restore_tasks(const Plan& plan, const StoredJob& stored) { return Restorer(plan, stored).run(); }
+
+void combine_inputs(RestoredTask& restored, const TaskWiring& planned, const Wiring& wiring, std::uint32_t task) {
+  const TaskWiring& wired = wiring.ends[task];
+  auto inputs = std::exchange(restored.inputs, std::vector<std::vector<Element>>(wired.senders.size()));
+  const auto dealt = std::exchange(restored.dealt, std::vector<std::size_t>(wired.senders.size()));
+  const auto first_channel = [](const TaskWiring& of, std::uint32_t edge) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(of.input_edges, edge) - of.input_edges.begin());
+  };
+  for (std::size_t from = 0; from < inputs.size(); ++from) {
+    if (inputs[from].empty()) continue;
+    const std::size_t first = first_channel(wired, planned.input_edges[from]);
+    if (!wiring.is_combiner(wired.senders[first].task)) {
+      const std::size_t to = first + from - first_channel(planned, planned.input_edges[from]);
+      restored.inputs[to] = std::move(inputs[from]);
+      restored.dealt[to] = dealt[from];
+      continue;
+    }
+    for (Element& element : inputs[from]) {
+      if (is_batch(element)) add_fragment(take_batch(element), restored.inputs[first]);
+    }
+    restored.dealt[first] = restored.inputs[first].size();
+  }
+}
 
 void restore_inputs(RestoredTask& restored, std::vector<TaskInput>& inputs) {
   for (std::size_t i = 0; i < restored.inputs.size(); ++i) {

@@ -26,6 +26,7 @@
 #include <vector>
 
 #include <weir/graph/plan.hpp>
+#include <weir/graph/wiring.hpp>
 #include <weir/state/manifest.hpp>
 #include <weir/state/table.hpp>
 
@@ -63,6 +64,8 @@ struct RestoredTask {
 
 /// Moves what was in flight into the task's inputs.
 void restore_inputs(RestoredTask& restored, std::vector<TaskInput>& inputs);
+/// Before that, if the task has other channels than the plan gives it. All records of a combined edge become dealt ones.
+void combine_inputs(RestoredTask& restored, const TaskWiring& planned, const Wiring& wiring, std::uint32_t task);
 
 /// One RestoredTask for every task of the plan. Throws Failure, before anything has started, when the job lacks an operator
 /// that has state or an edge that has records in flight, or has another number of key groups.

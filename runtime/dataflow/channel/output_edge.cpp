@@ -1,8 +1,11 @@
 #include <weir/dataflow/output_edge.hpp>
 
 #include <algorithm>
+#include <numeric>
 #include <ranges>
 #include <utility>
+
+#include <weir/dataflow/routed_batch.hpp>
 
 namespace weir {
 namespace {
@@ -13,9 +16,8 @@ constexpr std::size_t kKeysLookedAt = 8192;     // for each request: about a ten
 
 }  // namespace
 
-OutputEdge::OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t channels, const CreditOptions& options,
-                       Send send)
-    : partitioner_(std::move(partitioner)), most_records_(options.batch_records), send_(std::move(send)) {
+OutputEdge::OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t channels, const CreditOptions& options, Send send)
+    : partitioner_(std::move(partitioner)), most_records_(options.batch_records), receivers_(channels), send_(std::move(send)) {
   channels_.resize(channels);
   for (Channel& channel : channels_) {
     channel.credit = options.initial_window();
@@ -27,10 +29,23 @@ OutputEdge::OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t c
   }
 }
 
+void OutputEdge::route_for(std::uint32_t receivers) {
+  receivers_ = receivers;
+  send_ = [this, send = std::move(send_)](std::uint32_t channel, Element element) {
+    if (!is_batch(element)) return send(channel, std::move(element));
+    auto routed = std::make_unique<RoutedBatch>();
+    routed->records = take_batch(element);
+    if (const auto receiver = partitioner_->whole(receivers_)) routed->targets.assign(routed->records->size(), *receiver);
+    else partitioner_->route(*routed->records, receivers_, routed->targets);
+    send(channel, BatchPtr(std::move(routed)));
+  };
+}
+
 void OutputEdge::accept(BatchPtr batch) {
   if (batch->size() == 0) return;
   if (std::exchange(split_watermark_, batch->origin.watermark) != batch->origin.watermark) flush_all();
   const std::uint32_t count = channels();
+  if (count != receivers_) return collect(0, std::move(batch));
   if (partitioner_->broadcasts()) {
     for (std::uint32_t index = 0; index + 1 < count; ++index) collect(index, batch->type().copy(*batch));
     collect(count - 1, std::move(batch));
@@ -44,24 +59,48 @@ void OutputEdge::accept(BatchPtr batch) {
   }
   targets_.clear();
   partitioner_->route(*batch, count, targets_);
-  if (std::equal(targets_.begin() + 1, targets_.end(), targets_.begin())) {  // all to one: the batch stays whole
-    collect(targets_.front(), std::move(batch));
-    return;
+  divide(std::move(batch), targets_);
+}
+
+std::uint32_t OutputEdge::divide(BatchPtr batch, std::vector<std::uint32_t>& targets) {
+  if (std::exchange(split_watermark_, batch->origin.watermark) != batch->origin.watermark) flush_all();
+  if (std::equal(targets.begin() + 1, targets.end(), targets.begin())) {  // all to one: the batch stays whole
+    collect(targets.front(), std::move(batch));
+    return channels_[targets.front()].batch_records;
   }
+  choose_parts(targets);
   scattered_.clear();
-  for (Channel& channel : channels_) scattered_.push_back(std::move(channel.partial));
+  for (const std::uint32_t index : scattered_to_) scattered_.push_back(std::move(channels_[index].partial));
   const RecordType& type = batch->type();
-  type.scatter(*batch, targets_, scattered_);
+  type.scatter(*batch, targets, scattered_);
   // From a quarter of a batch on, a part shares its records (Records::deal). It leaves at once: to join it with others would move them.
   const std::size_t enough = type.picked ? 4 : 1;
-  for (std::uint32_t index = 0; index < count; ++index) {
-    channels_[index].partial = std::move(scattered_[index]);
-    if (channels_[index].partial->size() * enough >= channels_[index].batch_records) flush(index);
+  std::uint32_t smallest = most_records_;
+  for (std::size_t part = 0; part < scattered_.size(); ++part) {
+    if (scattered_[part]->size() == 0) continue;
+    Channel& channel = channels_[scattered_to_[part]];
+    channel.partial = std::move(scattered_[part]);
+    smallest = std::min(smallest, channel.batch_records);
+    if (channel.partial->size() * enough >= channel.batch_records) flush(scattered_to_[part]);
   }
+  return smallest;
+}
+
+/// A small batch gets parts only for the channels that it has records for, and its targets become the numbers of these parts.
+void OutputEdge::choose_parts(std::vector<std::uint32_t>& targets) {
+  if (targets.size() >= channels_.size()) {
+    scattered_to_.resize(channels_.size());
+    return std::iota(scattered_to_.begin(), scattered_to_.end(), 0);
+  }
+  scattered_to_ = targets;
+  std::ranges::sort(scattered_to_);
+  scattered_to_.erase(std::ranges::unique(scattered_to_).begin(), scattered_to_.end());
+  for (std::uint32_t& target : targets)
+    target = static_cast<std::uint32_t>(std::ranges::lower_bound(scattered_to_, target) - scattered_to_.begin());
 }
 
 void OutputEdge::want_keys() {
-  if (channels() == 1 && dynamic_cast<GroupPartitioner*>(partitioner_.get()) != nullptr) keys_wanted_ = kKeysLookedAt;
+  if (receivers_ == 1 && dynamic_cast<GroupPartitioner*>(partitioner_.get()) != nullptr) keys_wanted_ = kKeysLookedAt;
 }
 
 void OutputEdge::look_at_keys(const AnyBatch& batch) {
@@ -150,9 +189,24 @@ void OutputEdge::cut_front(Channel& channel) {
   for (BatchPtr& part : std::views::reverse(parts)) channel.waiting.push_front(std::move(part));
 }
 
+void OutputEdge::overdraw() {
+  for (std::uint32_t index = 0; index < channels_.size(); ++index) {
+    for (Element& element : std::exchange(channels_[index].waiting, {})) {
+      const std::uint32_t cost = is_batch(element) ? 1 : 0;
+      channels_[index].debt += cost;
+      debt_ += cost;
+      send_(index, std::move(element));
+    }
+  }
+  waiting_ = 0;
+}
+
 void OutputEdge::grant(std::uint32_t index, const Grant& grant) {
   Channel& channel = channels_[index];
-  channel.credit += grant.credits;
+  const std::uint32_t repaid = std::min(channel.debt, grant.credits);
+  channel.debt -= repaid;
+  debt_ -= repaid;
+  channel.credit += grant.credits - repaid;
   channel.batch_records = grant.batch_records;
   channel.cut_above = grant.batch_records < most_records_ ? 2 * std::size_t{grant.batch_records} - 1 : SIZE_MAX;
   channel.counts_until = answers_ + kGrantRemembered;
@@ -219,7 +273,7 @@ bool OutputEdge::holds(CheckpointId checkpoint) const {
 }
 
 std::uint32_t OutputEdge::most_blocked() const {
-  const auto most = std::ranges::max_element(channels_, {}, [](const Channel& channel) { return channel.waiting.size(); });
+  const auto most = std::ranges::max_element(channels_, {}, [](const Channel& channel) { return channel.waiting.size() + channel.debt; });
   return static_cast<std::uint32_t>(most - channels_.begin());
 }
 

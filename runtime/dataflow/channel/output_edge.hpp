@@ -25,7 +25,12 @@ class OutputEdge {
 
   OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t channels, const CreditOptions& options, Send send);
 
+  /// The only channel leads to a combiner with so many receivers, and carries routed batches (routed_batch.hpp).
+  void route_for(std::uint32_t receivers);
+
   void accept(BatchPtr batch);
+  /// Accepts records whose channels are known, and overwrites `targets`. Returns the smallest batch size that their receivers want.
+  std::uint32_t divide(BatchPtr batch, std::vector<std::uint32_t>& targets);
   /// To every channel, behind what is there. Not for overtaking barriers.
   void broadcast(const Watermark& watermark) { broadcast_control(watermark); }
   void broadcast(const Idle& idle) { broadcast_control(idle); }
@@ -38,7 +43,7 @@ class OutputEdge {
   /// Whether the checkpoint's barrier still waits for credit on some channel.
   bool holds(CheckpointId checkpoint) const;
   bool broadcasts() const { return partitioner_->broadcasts(); }
-  std::vector<std::uint32_t> take_loads() { return channels() == 1 ? std::vector<std::uint32_t>() : partitioner_->take_loads(); }
+  std::vector<std::uint32_t> take_loads() { return receivers_ == 1 ? std::vector<std::uint32_t>() : partitioner_->take_loads(); }
   /// Keys that all go to one receiver are not looked at, unless somebody wants to know them: then those of the next few batches are.
   void want_keys();
   std::optional<FrequentKey> frequent_key() const { return partitioner_->frequent_key(); }
@@ -49,6 +54,9 @@ class OutputEdge {
   /// The same, and those without credit wait for it.
   void flush_all();
 
+  /// Sends all that waits, without credit. Later grants repay the debt first.
+  void overdraw();
+  bool is_overdrawn() const { return debt_ > 0; }
   /// Whether something waits for credit.
   bool blocked() const { return waiting_ > 0; }
   /// The channel on which most waits.
@@ -63,6 +71,7 @@ class OutputEdge {
  private:
   struct Channel {
     std::uint32_t credit = 0;
+    std::uint32_t debt = 0;
     std::uint32_t batch_records = 0;
     std::size_t cut_above = 0;       // records; a larger batch leaves in parts
     std::uint64_t counts_until = 0;  // the answer of batch_records() from which on its size is left out
@@ -86,6 +95,7 @@ class OutputEdge {
   void send_barrier(std::uint32_t channel, const Barrier& barrier);
   void note_barrier(std::uint32_t channel, const Element& element);
 
+  void choose_parts(std::vector<std::uint32_t>& targets);
   void look_at_keys(const AnyBatch& batch);
   void collect(std::uint32_t channel, BatchPtr batch);
   void flush(std::uint32_t channel);
@@ -96,12 +106,15 @@ class OutputEdge {
   std::unique_ptr<Partitioner> partitioner_;
   std::uint32_t most_records_;  // of a batch
   std::vector<Channel> channels_;
+  std::uint32_t receivers_;  // more than the channels if there is a combiner
+  std::size_t debt_ = 0;     // of all channels
   Send send_;
   std::size_t waiting_ = 0;  // channels with waiting elements
   std::uint64_t answers_ = 0;    // of batch_records()
   std::size_t keys_wanted_ = 0;  // records
   std::vector<std::uint32_t> targets_;
   std::vector<BatchPtr> scattered_;
+  std::vector<std::uint32_t> scattered_to_;  // the channel of each
   SpentRecords spent_;
   EventTime split_watermark_ = EventTime::min();  // of the partial batches, as Origin has it
 };

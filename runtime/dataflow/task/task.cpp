@@ -50,6 +50,7 @@ void Task::connect_outputs(std::vector<TaskOutput> outputs) {
     edges_.push_back(std::make_unique<OutputEdge>(
         std::move(output.partitioner), output.channels, credit,
         [this, index](std::uint32_t channel, Element element) { environment_.send(index, channel, std::move(element)); }));
+    if (output.combined_receivers > 0) edges_.back()->route_for(output.combined_receivers);
   }
 }
 
@@ -58,7 +59,9 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   auto channels = mapped(input_specs_, &TaskInput::channel);
   InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element, InputGate::Age age) {
     if (!options_.checkpointed || !belongs_to_state(element)) return;
-    snapshotter_.record((age == InputGate::Age::Dealt ? "dealt:" : "in:") + input_specs_[channel].label, element);
+    const bool is_dealt = age == InputGate::Age::Dealt || input_specs_[channel].combined;
+    if (is_dealt && !is_batch(element)) return;
+    snapshotter_.record((is_dealt ? "dealt:" : "in:") + input_specs_[channel].label, element);
   });
   gate.continue_from(gate_);
   gate_ = std::move(gate);

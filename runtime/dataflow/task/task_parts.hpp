@@ -58,13 +58,14 @@ TaskNode make_node(std::string name, const OperatorFactory& make);
 
 struct TaskInput {
   InputChannel channel;
-  std::string label;              // names the channel in in-flight state
-  std::vector<Element> restored;  // in-flight elements to process before all others
-  std::string sender = {};        // the task at the far end, for messages
-  bool remote = false;            // that task runs in another process
-  std::size_t dealt = 0;          // the number of leading restored elements that were in flight under another plan
+  std::string label;                // names the channel in in-flight state
+  std::vector<Element> restored;    // in-flight elements to process before all others
+  std::string sender = {};          // the task at the far end, for messages
+  bool remote = false;              // that task runs in another process
+  std::size_t dealt = 0;            // the number of leading restored elements that were in flight under another plan
   std::uint32_t edge_channels = 1;  // of its edge at this task, which are adjacent
   std::uint32_t edge_position = 0;  // among these
+  bool combined = false;            // the far end is a combiner
 };
 
 struct TaskOutput {
@@ -75,7 +76,8 @@ struct TaskOutput {
   bool in_loop = false;  // both ends belong to the same loop: probes take it
   bool dealable = true;  // as InputChannel has it
 
-  bool separates_splits = false;  // see graph/split_order.hpp
+  bool separates_splits = false;         // see graph/split_order.hpp
+  std::uint32_t combined_receivers = 0;  // behind the combiner that its only channel leads to; 0: there is none
 };
 
 /// Where each port of each operator of a task leads.

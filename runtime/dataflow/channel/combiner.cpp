@@ -1,0 +1,131 @@
+#include <weir/dataflow/combiner.hpp>
+
+#include <algorithm>
+
+#include <weir/dataflow/fragments.hpp>
+#include <weir/dataflow/routed_batch.hpp>
+
+namespace weir {
+namespace {
+
+// After sending, a combiner collects for several times as long as the receivers need to wake up. That bounds the overhead under a
+// moderate load, and does not delay a rare record.
+constexpr std::int64_t kPausePerElementNs = 100'000;
+constexpr std::int64_t kLongestCombinerPauseNs = 50'000'000;
+
+CreditOptions combiner_credit(const JobSettings& settings) {
+  CreditOptions credit = settings.credit;
+  if (settings.isolating) credit.first_batch = 1;
+  return credit;
+}
+
+/// The receivers compare the listings of the groups, so these are passed on as by a task with one sender.
+std::vector<InputChannel> combiner_inputs(const CombinerShape& shape) {
+  InputChannel channel{.one_to_one = true};
+  if (shape.idle_together) channel.together = 0;
+  return {shape.senders, channel};
+}
+
+}  // namespace
+
+Combiner::Combiner(const CombinerShape& shape, const JobSettings& settings, Effects effects)
+    : effects_(std::move(effects)),
+      gate_(combiner_inputs(shape), nullptr),
+      output_(nullptr, shape.receivers, combiner_credit(settings),
+              [this](std::uint32_t receiver, Element element) {
+                ++sent_;
+                effects_.send(receiver, std::move(element));
+              }),
+      batch_records_(combiner_credit(settings).initial_batch()) {
+  // Few senders need larger windows to have enough records for each receiver.
+  const std::uint32_t window = std::max(settings.credit.window, shape.receivers / shape.senders / settings.credit.window);
+  senders_.assign(shape.senders, {CreditWindow(settings.credit, window, shape.senders)});
+}
+
+std::optional<std::int64_t> Combiner::run(std::int64_t now_ns) {
+  const InputGate::Accepts accepts = [](std::uint32_t) { return true; };
+  for (GateEvent event = gate_.next(accepts); event.kind != GateEvent::Kind::None; event = gate_.next(accepts)) take(std::move(event));
+  if (!output_.blocked() && !output_.is_overdrawn()) {
+    const std::int64_t blocked_ns = now_ns - std::exchange(blocked_since_ns_, std::nullopt).value_or(now_ns);
+    if (unpaid_records_ == 0 && !watermark_) return std::nullopt;
+    const auto lacks_credit = [](const Sender& sender) { return sender.unpaid >= sender.window.issued(); };
+    if (now_ns < pause_until_ns_ && std::ranges::none_of(senders_, lacks_credit)) return pause_until_ns_;
+    sent_ = 0;
+    send_held();
+    grant_credit(blocked_ns);
+    pause_until_ns_ = now_ns + std::min(static_cast<std::int64_t>(sent_) * kPausePerElementNs, kLongestCombinerPauseNs);
+    if (!output_.blocked()) return std::nullopt;
+  }
+  if (!blocked_since_ns_) blocked_since_ns_ = now_ns;
+  return std::nullopt;
+}
+
+std::optional<std::uint32_t> Combiner::blocking_receiver() const {
+  return blocked_since_ns_ ? std::optional(output_.most_blocked()) : std::nullopt;
+}
+
+void Combiner::take(GateEvent event) {
+  switch (event.kind) {
+    case GateEvent::Kind::Batch:
+      ++senders_[event.channel].unpaid;
+      unpaid_records_ += event.batch->size();
+      return held_.push_back(std::move(event.batch));
+    case GateEvent::Kind::Watermark: return hold({event.time, event.read_ns, gate_.listing()});
+    case GateEvent::Kind::Idle:
+      is_idle_ = true;
+      send_held();
+      return output_.broadcast(Idle{gate_.idle_listing()});
+    case GateEvent::Kind::Barrier:
+      send_held();
+      output_.overdraw();
+      return output_.broadcast(event.barrier);
+    case GateEvent::Kind::Ended:
+      send_held();
+      output_.overdraw();
+      return output_.broadcast(End{});
+    case GateEvent::Kind::InputEnded:
+    case GateEvent::Kind::Probe:
+    case GateEvent::Kind::None: return;
+  }
+}
+
+/// A watermark may follow later records, so only the newest is sent. The end of idleness must precede the records.
+void Combiner::hold(const Watermark& watermark) {
+  if (watermark_ && !replaces(watermark, *watermark_)) send_held();
+  watermark_ = watermark;
+  if (std::exchange(is_idle_, false)) send_held();
+}
+
+void Combiner::send_held() {
+  // While the job searches for a failing record, each record must keep its position.
+  const std::size_t enough = batch_records_ == 1 ? 0 : kFragmentRecords * output_.channels();
+  if (!held_.empty()) batch_records_ = UINT32_MAX;
+  for (auto next = held_.begin(); next != held_.end();) {
+    auto& merged = static_cast<RoutedBatch&>(**next++);
+    for (; next != held_.end() && merged.size() < enough; (next++)->reset()) {
+      const auto& more = static_cast<RoutedBatch&>(**next);
+      if (!can_merge(*more.records, *merged.records)) break;
+      merge_batch(*more.records, *merged.records);
+      merged.targets.insert(merged.targets.end(), more.targets.begin(), more.targets.end());
+    }
+    batch_records_ = std::min(batch_records_, output_.divide(std::move(merged.records), merged.targets));
+  }
+  held_.clear();
+  if (watermark_) output_.broadcast(*watermark_);
+  else output_.flush_all();
+  watermark_.reset();
+}
+
+void Combiner::grant_credit(std::int64_t spent_ns) {
+  for (std::uint32_t index = 0; index < senders_.size(); ++index) {
+    Grant sum;
+    for (Sender& sender = senders_[index]; sender.unpaid > 0; --sender.unpaid) {
+      const Grant grant = sender.window.consumed(unpaid_records_, spent_ns);
+      sum = {sum.credits + grant.credits, std::min(grant.batch_records, batch_records_)};
+    }
+    if (sum.credits > 0) effects_.grant(index, sum);
+  }
+  unpaid_records_ = 0;
+}
+
+}  // namespace weir

@@ -1,0 +1,69 @@
+// Between n senders and n receivers there are n * n channels. Each needs its own watermarks, barriers and credit, and gets a few records of
+// a batch. A combiner acts as one sender in place of a group of senders in one process: it takes their whole batches, divides many of them
+// at once, and passes on one watermark and one barrier for the group. graph/wiring.hpp decides where there are combiners.
+//
+//   sender --(RoutedBatch)--> combiner --> each receiver
+//
+// Credit. Senders get credit when their batches are divided, and nothing is divided while a fragment waits for a receiver's credit.
+//
+// Checkpoints. A combiner has no state. When all senders have brought a barrier or ended, it sends all that it holds, even without credit,
+// so a barrier never waits here. The receivers align or overtake as usual. The senders get no credit until that debt is repaid.
+//
+// Pure, and not thread-safe.
+#pragma once
+
+#include <weir/dataflow/input_gate.hpp>
+#include <weir/dataflow/job_settings.hpp>
+#include <weir/dataflow/output_edge.hpp>
+
+namespace weir {
+
+struct CombinerShape {
+  std::uint32_t senders = 1;
+  std::uint32_t receivers = 1;
+  bool idle_together = false;  // the senders, as in Vertex
+};
+
+class Combiner {
+ public:
+  struct Effects {
+    OutputEdge::Send send;
+    std::function<void(std::uint32_t sender, const Grant&)> grant;
+  };
+
+  Combiner(const CombinerShape& shape, const JobSettings& settings, Effects effects);
+
+  void on_element(std::uint32_t sender, Element element) { gate_.enqueue(sender, std::move(element)); }
+  void on_grant(std::uint32_t receiver, const Grant& grant) { output_.grant(receiver, grant); }
+  void on_abandoned(CheckpointId checkpoint) { gate_.abandon(checkpoint); }
+
+  /// Call it after any of the above, with a steady clock. Returns the time at which it must be called again.
+  std::optional<std::int64_t> run(std::int64_t now_ns);
+  std::optional<std::uint32_t> blocking_receiver() const;
+
+ private:
+  struct Sender {
+    CreditWindow window;
+    std::uint32_t unpaid = 0;  // batches for which it has not got credit yet
+  };
+
+  void take(GateEvent event);
+  void hold(const Watermark& watermark);
+  void send_held();
+  void grant_credit(std::int64_t spent_ns);
+
+  Effects effects_;
+  InputGate gate_;
+  OutputEdge output_;
+  std::vector<Sender> senders_;
+  std::vector<BatchPtr> held_;          // each a RoutedBatch
+  std::optional<Watermark> watermark_;  // follows them
+  std::size_t unpaid_records_ = 0;
+  std::uint32_t batch_records_;  // the smallest size that the receivers of the latest records want
+  std::size_t sent_ = 0;         // elements since the last pause began
+  std::int64_t pause_until_ns_ = 0;
+  std::optional<std::int64_t> blocked_since_ns_;
+  bool is_idle_ = false;
+};
+
+}  // namespace weir
