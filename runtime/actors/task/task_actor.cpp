@@ -13,6 +13,7 @@
 #include <weir/actors/machine_clocks.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/parcels.hpp>
+#include <weir/actors/preemption.hpp>
 #include <weir/actors/run_queue.hpp>
 #include <weir/actors/scheduler.hpp>
 #include <weir/actors/task_reporter.hpp>
@@ -331,6 +332,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   TaskTime time() const override { return clocks_.read(); }
   ProcessingTime now() const override { return time().monotonic; }
   std::int64_t ticks_ns() const override { return steady_ns(); }
+  std::int64_t take_preempted_ns(std::int64_t now_ns) override { return take_thread_preemption_ns(now_ns); }
   void wake_at(ProcessingTime time) override {
     if (!alarms_.set(time)) return;
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});

@@ -140,12 +140,13 @@ void Task::on_wake() {
 bool Task::run(std::size_t steps) {
   greet_receivers();
   const std::int64_t start = lap_ns_ = environment_.ticks_ns();
+  environment_.take_preempted_ns(start);
   if (std::exchange(wait_, TaskWait::Nothing) == TaskWait::Input) busy_since_ns_ = last_consumed_ns_ = start;
   for (std::size_t taken = 0; taken < steps; ++taken) {
     const std::int64_t before = lap_ns_;
     const bool more = disk_.is_used() ? step_on_disk() : step();
     if (lap_ns_ == before && (more || pace_.used())) lap();
-    end_step(lap_ns_ - before);
+    end_step(std::exchange(step_ns_, 0));
     if (meter_) meter_->end_step(lap_ns_);
     if (!more) {
       flush();
@@ -172,10 +173,14 @@ void Task::end_step(std::int64_t spent_ns) {
   if (postponed_.empty()) unbroken_ns_ = 0;
 }
 
-/// Nanoseconds since the last lap of this run. Reading a clock costs as much as many records, so a step does it once.
+/// Nanoseconds since the last lap of this run, without preemption. Reading a clock costs as much as many records, so a step does it once.
 std::int64_t Task::lap() {
   const std::int64_t now = environment_.ticks_ns();
-  return now - std::exchange(lap_ns_, now);
+  const std::int64_t elapsed = now - std::exchange(lap_ns_, now);
+  const std::int64_t preempted = std::min(elapsed, environment_.take_preempted_ns(now));
+  last_consumed_ns_ += preempted;
+  step_ns_ += elapsed - preempted;
+  return elapsed - preempted;
 }
 
 /// Sends what was collected, as far as there is credit.
@@ -379,7 +384,8 @@ std::vector<std::uint32_t> Task::merge_fragments(GateEvent& event) {
   if (input.edge_channels < kLeastChannels || event.batch->size() >= kFragmentRecords || options_.isolating || loop_) return {};
   if (input.channel.kind != InputChannel::Kind::Ordinary || !input.channel.dealable) return {};
   const std::uint32_t first = event.channel - input.edge_position;
-  return gate_.merge_fragments(event, {first, first + input.edge_channels}, std::min<std::size_t>(pace_.left(0), options_.credit.batch_records));
+  return gate_.merge_fragments(event, {first, first + input.edge_channels},
+                               std::min<std::size_t>(pace_.left(0), options_.credit.batch_records));
 }
 
 void Task::consume(GateEvent event) {

@@ -332,6 +332,7 @@ class Task {
   std::optional<Awaited> awaited_;
   std::optional<Rest> rest_;
   std::int64_t lap_ns_ = 0;                  // the latest reading of the ticks within a run
+  std::int64_t step_ns_ = 0;                 // the laps of this step
   std::int64_t flushed_ns_ = 0;              // the reading at the last flush
   std::int64_t last_consumed_ns_ = 0;
   std::uint32_t active_ = 0;

@@ -27,6 +27,8 @@ class TaskEnvironment : public JobServices {
   virtual ProcessingTime now() const = 0;
   /// A steady reading in nanoseconds, for measuring only.
   virtual std::int64_t ticks_ns() const = 0;
+  /// The ticks since the previous call in which the thread was ready to run, but had no processor.
+  virtual std::int64_t take_preempted_ns(std::int64_t /*now_ns*/) { return 0; }
   virtual void wake_at(ProcessingTime time) = 0;
   virtual Waker waker() = 0;
 };
