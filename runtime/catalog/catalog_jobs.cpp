@@ -187,8 +187,10 @@ api::JobInfo CatalogJobs::submit(api::SubmitRequest request) {
 
 void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPlan& plan) {
   api::SubmitRequest request = pack(view, plan);
-  if (!request.checkpoint_interval_ms)
-    request.checkpoint_interval_ms = std::min(kViewCheckpointIntervalMs, routes_.defaults.checkpoint_interval_ms.value());
+  if (!request.checkpoint_interval_ms) {
+    request.checkpoint_interval_ms = std::min(kViewCheckpointIntervalMs, routes_.defaults.checkpoint_interval_ms.value_or(UINT32_MAX));
+    request.adaptive_checkpoints = !routes_.defaults.checkpoint_interval_ms;
+  }
   const api::JobInfo job = submit(request);
   if (job.status == "failed") find_slots(job.id);
   if (job.status == "failed" && cluster_.ask({"DELETE", path_of_job(job.id)}).status == http::kNoContent) {

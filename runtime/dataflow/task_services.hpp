@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include <weir/dataflow/checkpoint_demand.hpp>
 #include <weir/dataflow/downstream.hpp>
 #include <weir/dataflow/job_services.hpp>
 #include <weir/dataflow/operator.hpp>
@@ -24,6 +25,10 @@ class TaskServices {
 
   /// See checkpoint_request.hpp.
   virtual bool request_checkpoint() { return false; }
+  /// For a sink, within open().
+  virtual void declare_commits(SinkCommits /*commits*/) {}
+  /// The job should take its next checkpoint even if no record passes, for example because a source has skipped input.
+  virtual void note_change() {}
   /// True from the trigger of a savepoint or a live change until its barrier arrives. That barrier cannot overtake queued batches, so an
   /// operator that keeps its pending records in state should accept more of them meanwhile.
   virtual bool awaits_aligned_barrier() const { return false; }

@@ -9,4 +9,11 @@ namespace weir::wire {
 struct CheckpointWanted {};
 WEIR_LAZY_RECORD(CheckpointWanted);
 
+/// The greatest CheckpointDemand of a worker's tasks.
+struct WorkerDemand {
+  std::uint64_t after = 0;
+  std::uint8_t level = 0;
+};
+WEIR_LAZY_RECORD(WorkerDemand, after, level);
+
 }  // namespace weir::wire

@@ -43,6 +43,7 @@ class ClusterSamples {
     made.retained = 1 + static_cast<std::uint32_t>(below(3));
     made.replication = 1 + static_cast<std::uint32_t>(below(3));
     made.replication_follows_quorum = made.replication == 2;
+    made.adaptive_checkpoints = made.replication == 1;
     made.from_savepoint = text();
     for (std::uint64_t state = below(3); state > 0; --state) made.drop_state.push_back(text());
     for (std::uint64_t moves = below(3); moves > 0; --moves) made.moved[text()] = text();

@@ -3,6 +3,7 @@
 
 #include <weir/connectors/console.hpp>
 #include <weir/dataflow/operator_clock.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/tables/builtin_tables.hpp>
 #include <weir/tables/field_writer.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -23,6 +24,7 @@ class PrintWriter final : public RowWriter {
 
   void open(OperatorContext& context) override {
     use_monotonic_clock(context);
+    context.task_services().declare_commits(SinkCommits::None);
     context_ = &context;
     prefix_ = options_.identifier;
     if (context.parallelism() > 1) prefix_ += (prefix_.empty() ? "" : ":") + std::to_string(context.task() + 1);
@@ -98,6 +100,7 @@ class PrintConnector final : public TableConnector {
 
 class DroppingWriter final : public RowWriter {
  public:
+  void open(OperatorContext& context) override { context.task_services().declare_commits(SinkCommits::None); }
   void write(RowBatch& /*batch*/) override {}
 };
 

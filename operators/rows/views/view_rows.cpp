@@ -4,6 +4,7 @@
 
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/operator_clock.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/current_rows.hpp>
 #include <weir/rows/view_store.hpp>
@@ -21,6 +22,7 @@ class ViewRows final : public ContextOperator, public KeptView, public CurrentRo
   void open(OperatorContext& context) override {
     use_monotonic_clock(context);
     ContextOperator::open(context);
+    context.task_services().declare_commits(SinkCommits::Prompt);
     store_.emplace(context.state(), spec_.table, spec_.fields);
     description_ += packed_partitioning({spec_.partitioned_by, context.state().scope().ownership});
   }

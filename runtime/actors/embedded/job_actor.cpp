@@ -148,6 +148,9 @@ class Job final : private ChangeEnvironment {
   void on_checkpoint_wanted(const message::CheckpointWanted& wanted) {
     if (sent_by(wanted.task) && change_.stage() == ChangeDriver::Stage::Idle) supervisor_.checkpoint(steady_now());
   }
+  void on_demand(const message::Demand& demand) {
+    if (sent_by(demand.task)) supervisor_.pace().on_demand(demand.demand);
+  }
   void on_lanes(const message::Lanes& lanes) {
     if (sent_by(lanes.task)) attempt_->tell_all(lanes);
   }
@@ -402,7 +405,8 @@ class Job final : private ChangeEnvironment {
       wanted_.news.over(Replanned{change_.pause().value_or(Duration(0)), change_.moved_bytes().value_or(0)});
       change_.finish();
     }
-    self_->send(options_.writer, message::Commit{std::make_shared<Manifest>(std::move(commit.manifest))});
+    const bool is_early = !is_awaited && commit.manifest.checkpoint > supervisor_.checkpoints().newest_regular();
+    self_->send(options_.writer, message::Commit{std::make_shared<Manifest>(std::move(commit.manifest)), is_early});
   }
   void carry_out(const effect::Complete& complete) {
     if (options_.writer) {  // otherwise this is the final checkpoint, which is not stored
@@ -589,7 +593,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
                           &Job::on_views_read, &Job::on_quit, &Job::on_take_savepoint, &Job::on_savepoint_written, &Job::on_replan,
                           &Job::on_piece, &Job::on_preloaded, &Job::on_retired, &Job::on_steer, &Job::on_withdraw,
                           &Job::on_checkpoint_wanted, &Job::on_follow, &Job::on_tap, &Job::on_seen, &Job::on_follow_reports,
-                          &Job::on_change_report, &Job::on_uploader, &Job::on_lanes);
+                          &Job::on_change_report, &Job::on_uploader, &Job::on_lanes, &Job::on_demand);
 }
 
 }  // namespace weir

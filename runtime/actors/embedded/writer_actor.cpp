@@ -75,7 +75,7 @@ class Writer {
     if (manifest.attempt != attempt_) return;
     if (auto result = options_.store->commit(manifest); !result) return fail(result.error());
     self_->send(job_, message::Committed{attempt_, manifest.checkpoint});
-    if (options_.uploader != nullptr) options_.uploader->request();
+    if (options_.uploader != nullptr && !commit.is_early) options_.uploader->request();
     // What cannot be dropped now is dropped next time.
     (void)options_.store->retain(options_.retained);
   }

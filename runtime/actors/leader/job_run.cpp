@@ -181,6 +181,9 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::CheckpointWanted>(packet, [&](const wire::CheckpointWanted&) {
     if (change_.allows_checkpoints()) supervisor.checkpoint(now);
   });
+  message::on<wire::WorkerDemand>(packet, [&](const wire::WorkerDemand& m) {
+    supervisor.pace().on_demand({m.after, std::min(static_cast<CheckpointDemand::Level>(m.level), CheckpointDemand::Level::Periodic)});
+  });
   message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) { supervisor.published(known(m.task), m.checkpoint, now); });
   message::on<LaneNotice>(packet, [&](const LaneNotice& notice) { job_.tell_workers(wire::LanesRelayed{notice}); });
   message::on<wire::TaskStored>(packet, [&](const wire::TaskStored& m) {
@@ -397,6 +400,7 @@ void JobRun::carry_out(effect::Commit& commit) {
   if (const auto readable = layout_.check(commit.manifest); !readable)
     return job_.supervisor.commit_failed(commit.manifest.checkpoint, readable.error().message, job_.now());
   committing_ = commit.manifest.checkpoint;
+  job_.live.regular_checkpoint = job_.supervisor.checkpoints().newest_regular();
   commit.manifest.completed_ms = job_.environment.wall_clock_ms();
   const bool is_cut = is_cut_through_views(commit.manifest);
   command::CommitCheckpoint command{job_.id, std::move(commit.manifest), commit.afterwards, {}, change_.driver().moved_bytes()};

@@ -12,7 +12,9 @@ namespace weir {
 JobRunContext::JobRunContext(JobId job, JobRunEnvironment& coordinator, std::function<void()> answered)
     : id(job),
       environment(coordinator),
-      supervisor({.checkpoint = {.interval = record().plan.checkpoint_interval}, .restart = record().spec.restart}, kVersion),
+      supervisor({.checkpoint = {.interval = record().plan.checkpoint_interval, .adaptive = record().plan.adaptive_checkpoints},
+                  .restart = record().spec.restart},
+                 kVersion),
       answered_(std::make_shared<std::function<void()>>(std::move(answered))) {
   live.journal = supervisor.journal();
 }
@@ -98,6 +100,7 @@ std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWo
   deploy.generation = generation;
   deploy.relays_lanes = environment.all_speak(kProtocolOfLanes);
   deploy.combines = environment.all_speak(kProtocolOfCombiners);
+  deploy.reports_demand = environment.all_speak(kProtocolOfDemand);
   if (state) deploy.manifest = as_text(encode(*state));
   if (deploy.manifest.empty()) deploy.savepoint = record().spec.from_savepoint;
   std::map<ClusterNodeId, wire::Deploy> all;

@@ -142,6 +142,10 @@ struct Finished {
 struct CheckpointWanted {
   std::uint32_t task = 0;
 };
+struct Demand {
+  std::uint32_t task = 0;
+  CheckpointDemand demand;
+};
 /// From a task to its job, which relays it to all tasks.
 struct Lanes {
   std::uint32_t task = 0;
@@ -182,6 +186,7 @@ struct SnapshotDone {
 };
 struct Commit {
   std::shared_ptr<Manifest> manifest;
+  bool is_early = false;  // it need not be uploaded
 };
 struct GiveUp {
   std::uint64_t attempt;
@@ -268,6 +273,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::TooLate)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Failed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Finished)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::CheckpointWanted)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Demand)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Lanes)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::ChangeReport)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Completed)

@@ -267,6 +267,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
       const bool more = task_->run(kStepsPerRun);
       const std::int64_t end = ticks_ns();
       reporter_.end_run(*task_, end);
+      report_demand();
       if (watch_.any()) self_->send(options_.job, message::Seen{watch_.take()});
       const auto records = static_cast<std::int64_t>(records_handled() - records_before);
       if (more && end - start > std::max(kLongRunNs, records * kSlowRecordNs)) step_aside();
@@ -391,6 +392,11 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     return !still_publishing_;
   }
 
+  void report_demand() {
+    const CheckpointDemand demand = task_->checkpoint_demand();
+    if (options_.writer && std::exchange(demand_, demand) != demand) self_->send(options_.job, message::Demand{options_.number, demand});
+  }
+
   void send_notice(LaneProgress& lanes) {
     LaneNotice notice = lanes.take_notice(now());
     if (!notice.empty()) self_->send(options_.job, message::Lanes{options_.number, std::make_shared<const LaneNotice>(std::move(notice))});
@@ -408,6 +414,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     reporter_.stop(ticks_ns());
     options_ = std::move(options);
     running_ = false;
+    demand_.reset();
     if (failed_) throw Failure("it had failed when the job was changed");
   }
 
@@ -492,6 +499,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   CheckpointId durable_ = message::Uploaded::kNoUploads;
   CheckpointId all_flushed_ = message::Uploaded::kNoUploads;
   PendingSnapshots<CheckpointId> flushes_;
+  std::optional<CheckpointDemand> demand_;  // as reported
   FencingToken token_;
   CheckpointId last_checkpoint_ = 0;  // with which the job ends
   bool has_job_finished_ = false;

@@ -185,6 +185,11 @@ class Worker {
     tell_node(wire::TaskFinished{finished.task});
   }
   void on_checkpoint_wanted(const message::CheckpointWanted&) { tell_node(wire::CheckpointWanted{}); }
+  void on_demand(const message::Demand& reported) {
+    if (!deploy_->reports_demand || reported.demand <= demand_) return;
+    demand_ = reported.demand;
+    tell_node(wire::WorkerDemand{demand_.after, static_cast<std::uint8_t>(demand_.level)});
+  }
   void on_lanes(const message::Lanes& lanes) { tell_node(*lanes.notice); }
   void on_change_report(const ChangeReport& report) { tell_node(wire::ChangeReported{report.what, report.token}); }
   /// A job that has ended is known by what its tasks had done when they published for the last time.
@@ -355,8 +360,14 @@ class Worker {
                              plan_,         static_cast<std::size_t>(std::count(here_.begin(), here_.end(), true)),
                              options_.node, board_};
     writer_ = self_->spawn<caf::monitored>(part_writer_actor, std::move(writer));
-    attempt_ = std::make_unique<Attempt>(
-        self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_, deploy_->relays_lanes, deploy_->worker_of_task, deploy_->combines ? kMostDirectReceivers : UINT32_MAX});
+    attempt_ = std::make_unique<Attempt>(self_, AttemptOptions{{options_.job, options_.attempt},
+                                                               plan_,
+                                                               options_.clock,
+                                                               board_,
+                                                               writer_,
+                                                               deploy_->relays_lanes,
+                                                               deploy_->worker_of_task,
+                                                               deploy_->combines ? kMostDirectReceivers : UINT32_MAX});
     settings_.isolating = deploy_->isolating;
     attempt_->spawn(here_, settings_, std::exchange(options_.predecessors, {}));
     for (std::size_t task = 0; task < here_.size(); ++task) {
@@ -595,6 +606,7 @@ class Worker {
   std::set<std::uint32_t> finished_;     // tasks
   CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
+  CheckpointDemand demand_;              // as reported
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;
   bool backfills_ = false;
@@ -613,7 +625,7 @@ caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options) 
   return guarded_handlers(worker, &Worker::on_packet, &Worker::on_connected, &Worker::on_ready, &Worker::on_failed, &Worker::on_finished,
                           &Worker::on_completed, &Worker::on_too_late, &Worker::on_preloaded, &Worker::on_keep, &Worker::on_retired,
                           &Worker::on_seen, &Worker::on_views_read, &Worker::on_link_lost, &Worker::on_linked, &Worker::on_report_link,
-                          &Worker::on_checkpoint_wanted, &Worker::on_change_report, &Worker::on_lanes)
+                          &Worker::on_checkpoint_wanted, &Worker::on_change_report, &Worker::on_lanes, &Worker::on_demand)
       .or_else([worker](ReportFigures) { worker->on_figures(); });
 }
 

@@ -59,7 +59,10 @@ JobPlan after(JobPlan plan, const PlanStep& step) {
     if (is_paused) plan.paused.insert(source);
     else plan.paused.erase(source);
   }
-  if (step.checkpoint_interval) plan.checkpoint_interval = step.checkpoint_interval;
+  if (step.checkpoint_interval) {
+    plan.checkpoint_interval = step.checkpoint_interval;
+    plan.adaptive_checkpoints = false;
+  }
   if (step.alignment_limit) plan.alignment_limit = *step.alignment_limit;
   const std::uint32_t slots = plan.slots();
   std::erase_if(plan.places, [&](const auto& place) { return place.first >= slots; });

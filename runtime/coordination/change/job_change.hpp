@@ -51,6 +51,7 @@ struct JobPlan {
 
   std::string links = {};                    // to the cluster's catalog; see graph/catalog_links.hpp
   std::optional<BackfillRun> backfill = {};  // only in the plan that runs during one, which is not logged
+  bool adaptive_checkpoints = false;         // as in CheckpointOptions
 
   /// That it takes on the cluster's nodes: a slot has one task of each operator, and the last ones fewer.
   std::uint32_t slots() const;

@@ -50,6 +50,7 @@ std::string_view text_of(JobWish wish) {
 /// Weir 0.21 does not record whether the replication was the default, and a token must still find the jobs that it submitted.
 bool is_same_submission(const JobSpec& known, JobSpec again) {
   again.replication_follows_quorum = known.replication_follows_quorum;
+  again.adaptive_checkpoints = known.adaptive_checkpoints;
   return known == again;
 }
 
@@ -80,6 +81,7 @@ JobPlan first_plan(const JobSpec& spec) {
   plan.writes = spec.writes;
   plan.parallelism = spec.parallelism;
   plan.checkpoint_interval = spec.checkpoint_interval;
+  plan.adaptive_checkpoints = spec.adaptive_checkpoints;
   plan.alignment_limit = spec.alignment_limit;
   return plan;
 }

@@ -57,6 +57,7 @@ struct JobSpec {
   std::vector<std::string> writes;           // files that no other job may write until this one has ended
   std::optional<std::string> links = {};     // as JobPlan has them; absent if the cluster has no catalog
   bool replication_follows_quorum = false;   // `replication` is only the minimum; see replication_factor()
+  bool adaptive_checkpoints = false;         // as in CheckpointOptions
 
   friend bool operator==(const JobSpec&, const JobSpec&) = default;
 };

@@ -32,6 +32,7 @@ inline constexpr std::uint32_t kProtocolOfUploads = 5;
 /// The first protocol version in which nodes relay the messages of wire/lane_messages.hpp.
 inline constexpr std::uint32_t kProtocolOfLanes = 6;
 inline constexpr std::uint32_t kProtocolOfCombiners = 6;
+inline constexpr std::uint32_t kProtocolOfDemand = 6;
 
 /// The entry of kind kClusterEntries that the first checkpoint with part lists creates.
 inline constexpr const char* kPartListsEntry = "part-lists";

@@ -6,7 +6,10 @@
 namespace weir {
 
 CheckpointCoordinator::CheckpointCoordinator(const JobShape& shape, CheckpointOptions options, std::string weir_version)
-    : shape_(shape), options_(options), weir_version_(std::move(weir_version)) {}
+    : shape_(shape),
+      options_(options),
+      weir_version_(std::move(weir_version)),
+      pace_(options.interval, options.adaptive ? CheckpointPace::Mode::Adaptive : CheckpointPace::Mode::Fixed) {}
 
 void CheckpointCoordinator::start(CheckpointId newest, std::uint64_t attempt, ProcessingTime now) {
   running_ = true;
@@ -19,13 +22,9 @@ void CheckpointCoordinator::start(CheckpointId newest, std::uint64_t attempt, Pr
   auto [of, inherited] = std::exchange(inherited_, {});
   chains_ = of == newest ? std::move(inherited) : PartChains();
   chain_length_ = 0;
-  if (options_.interval) due_ = now + *options_.interval;
-}
-
-void CheckpointCoordinator::set_interval(std::optional<Duration> interval, ProcessingTime now) {
-  if (interval == options_.interval) return;
-  options_.interval = interval;
-  due_ = interval ? std::optional(now + *interval) : std::nullopt;
+  pace_.start(now);
+  newest_regular_ = newest;
+  regular_at_.reset();
 }
 
 void CheckpointCoordinator::stop() {
@@ -34,8 +33,12 @@ void CheckpointCoordinator::stop() {
 }
 
 std::optional<Barrier> CheckpointCoordinator::tick(ProcessingTime now) {
-  if (!running_ || pending_ || followed_ || !due_ || now < *due_) return std::nullopt;
-  return trigger(Barrier::Mode::Aligned, now);
+  const std::optional<ProcessingTime> due = pace_.due();
+  if (!running_ || pending_ || followed_ || !due || now < *due) return std::nullopt;
+  const std::pair regular(newest_regular_, regular_at_);
+  const std::optional<Barrier> barrier = trigger(Barrier::Mode::Aligned, now);
+  if (regular.second && now < *regular.second + *interval()) std::tie(newest_regular_, regular_at_) = regular;
+  return barrier;
 }
 
 std::optional<Barrier> CheckpointCoordinator::trigger(Barrier::Mode mode, ProcessingTime now, Barrier::Afterwards afterwards) {
@@ -46,7 +49,9 @@ std::optional<Barrier> CheckpointCoordinator::trigger(Barrier::Mode mode, Proces
   const bool can_be_base = parent != 0 || chains_.is_base(shape_);  // the first: for a table that has moved to disk since
   const bool has_base = !is_last_savepoint && complete_ > no_base_until_ && can_be_base;
   pending_ = Pending{{++last_id_, parent, mode, afterwards, has_base ? complete_ : 0}, now, {}, false};
-  if (options_.interval) due_ = now + *options_.interval;
+  pace_.on_triggered(last_id_, now);
+  newest_regular_ = last_id_;
+  regular_at_ = now;
   return pending_->barrier;
 }
 
@@ -76,7 +81,7 @@ bool CheckpointCoordinator::committed(CheckpointId checkpoint, ProcessingTime no
   complete_ = checkpoint;
   parent_usable_ = true;
   pending_.reset();
-  if (options_.interval) due_ = std::max(*due_, now);
+  completed_at_ = now;
   return true;
 }
 
@@ -90,7 +95,8 @@ std::optional<ProcessingTime> CheckpointCoordinator::next_event() const {
   if (!running_) return std::nullopt;
   if (pending_ && pending_->committing) return std::nullopt;
   if (pending_) return pending_->since + options_.timeout;
-  return followed_ ? std::nullopt : due_;
+  const std::optional<ProcessingTime> due = pace_.due();
+  return followed_ || !due ? std::nullopt : std::optional(std::max(*due, completed_at_));
 }
 
 /// Whether the state has grown about as much as its chain, so that a full checkpoint would free little space.

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/coordination/checkpoint_pace.hpp>
 #include <weir/coordination/part_chains.hpp>
 #include <weir/dataflow/element.hpp>
 #include <weir/graph/job_shape.hpp>
@@ -30,6 +31,7 @@ struct CheckpointOptions {
   std::optional<Duration> interval;  // empty: only the last one, when the job ends
   Duration timeout{600'000};         // after which a checkpoint is given up
   std::uint32_t longest_chain = 16;  // deltas before a full one; more on a base of over 64 MiB
+  bool adaptive = false;             // waiting results need not wait for the interval; see checkpoint_pace.hpp
 };
 
 /// A manifest to commit; whoever does it fills in the time.
@@ -48,6 +50,7 @@ class CheckpointCoordinator {
   /// The next checkpoint builds on none: what its parents left may be lost.
   void require_full() {
     full_required_ = true;
+    pace_.note_change();
     no_base_until_ = last_id_;
   }
   /// Whether that still holds for the next one.
@@ -59,8 +62,11 @@ class CheckpointCoordinator {
   void set_followed(Followed followed) { followed_ = followed == Followed::Yes; }
   bool next_is_full() const { return !parent_usable_ || full_required_ || (!followed_ && wants_full()); }
   /// The time between two checkpoints from now on; empty: none comes by itself.
-  void set_interval(std::optional<Duration> interval, ProcessingTime now);
-  std::optional<Duration> interval() const { return options_.interval; }
+  void set_interval(std::optional<Duration> interval, ProcessingTime now) { pace_.set_interval(interval, now); }
+  std::optional<Duration> interval() const { return pace_.interval(); }
+  CheckpointPace& pace() { return pace_; }
+  /// The newest checkpoint that was not taken early only to publish results. Uploads may skip the later ones.
+  CheckpointId newest_regular() const { return newest_regular_; }
   /// The attempt is over, or its last checkpoint is complete.
   void stop();
 
@@ -107,7 +113,10 @@ class CheckpointCoordinator {
   bool full_required_ = false;
   bool followed_ = false;
   bool parent_usable_ = false;  // whether tasks of this attempt froze for complete_
-  std::optional<ProcessingTime> due_;
+  CheckpointPace pace_;
+  ProcessingTime completed_at_;
+  CheckpointId newest_regular_ = 0;
+  std::optional<ProcessingTime> regular_at_;  // in this attempt
   std::optional<Pending> pending_;
   PartChains chains_;       // of complete_
   PartChains next_chains_;  // of the checkpoint being committed

@@ -32,6 +32,7 @@ void JobSupervisor::adopt(const RunningAttempt& running, ProcessingTime now) {
   phase_ = Phase::Running;
   coordinator_.start(running.newest, attempt_, now);
   coordinator_.skip_to(running.newest_used);
+  if (pace().mode() == CheckpointPace::Mode::Adaptive) pace().hurry(now);  // the demand went to the previous leader
   if (running.newest_used > running.newest) effects_.push_back(effect::GiveUp{running.newest_used});
   complete_is(running.newest);
   if (running.newest != 0) effects_.push_back(effect::Complete{running.newest, Duration(0)});
@@ -156,11 +157,12 @@ bool JobSupervisor::has_published(CheckpointId checkpoint) const {
   return !published_.empty() && published_.size() == shape_.tasks.size() && std::ranges::all_of(published_, covers);
 }
 
-void JobSupervisor::published(std::uint32_t task, CheckpointId checkpoint, ProcessingTime) {
+void JobSupervisor::published(std::uint32_t task, CheckpointId checkpoint, ProcessingTime now) {
   if (phase_ != Phase::Running || checkpoint > newest_ || checkpoint == 0) return;
   published_[task] = std::max(published_[task], checkpoint);
   if (checkpoint != newest_ || !has_published(checkpoint)) return;
   settled_ = checkpoint;
+  pace().on_published(checkpoint, now);
   if (checkpoint != last_checkpoint_) return;
   const bool stopped = stopping_ || !all_finished();
   end_with({stopped ? JobOutcome::State::Stopped : JobOutcome::State::Finished, "", restored_from_, last_checkpoint_});

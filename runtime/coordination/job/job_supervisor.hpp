@@ -170,6 +170,7 @@ class JobSupervisor {
   void set_followed(CheckpointCoordinator::Followed followed) { coordinator_.set_followed(followed); }
   /// The time between two checkpoints from now on.
   void set_interval(std::optional<Duration> interval, ProcessingTime now) { coordinator_.set_interval(interval, now); }
+  CheckpointPace& pace() { return coordinator_.pace(); }
 
   /// Ends the job with a last checkpoint, of the kind it was given or of this one; what is under way already stays as it is, and
   /// a failure may leave none: the outcome names the checkpoint, whose manifest tells.

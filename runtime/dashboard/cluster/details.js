@@ -84,7 +84,7 @@ function checkpoints({ job, now }) {
       ? [h('b', null, `Checkpoint ${open.id}`),
         ` has been in progress for ${age(open.since_ms, now)}; ${open.tasks_stored} of ${count(open.tasks, 'task')} acknowledged. `,
         open.waits_for && diagnosis(open.waits_for)]
-      : `${interval_ms && !job.ended_ms ? `A checkpoint every ${span(interval_ms)}; ` : ''}${exact(retained.length)} retained.`),
+      : `${interval_ms && !job.ended_ms ? `Checkpoint interval: ${span(interval_ms)}; ` : ''}${exact(retained.length)} retained.`),
     rows.length > 0 && table({ name: 'checkpoints', rows, key: ({ id }) => id, per_page: 10, columns: [
       { title: 'ID', cell: ({ id }) => exact(id) },
       { title: 'Status', class: 'wrap', cell: ({ status, kind, message }) => (status === 'failed'

@@ -30,6 +30,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/dataflow/checkpoint_demand.hpp>
 #include <weir/dataflow/credit.hpp>
 #include <weir/dataflow/input_gate.hpp>
 #include <weir/dataflow/job_settings.hpp>
@@ -175,6 +176,7 @@ class Task {
   std::size_t state_bytes() const;
   /// The newest checkpoint with which the task publishes the results of all earlier records. In a job that does not flush, its newest.
   CheckpointId last_flushed() const;
+  CheckpointDemand checkpoint_demand() const { return {std::max(last_frozen_, last_complete_), demand_}; }
 
  private:
   class Context;
@@ -269,6 +271,7 @@ class Task {
   void watermark_reached(std::uint32_t node, EventTime time);
   std::vector<std::uint32_t> targets(std::uint32_t node, PortTarget::Kind kind) const;
   void snapshot(const Barrier& barrier);
+  void raise_demand(CheckpointDemand::Level level) { demand_ = std::max(demand_, level); }
   void check_snapshot_done();
   void act_on_trigger();
   void await(const Barrier& barrier);
@@ -328,6 +331,7 @@ class Task {
   bool last_snapshot_ = false;               // while operators prepare for the one that the job ends with
   CheckpointId last_frozen_ = 0;
   CheckpointId last_complete_ = 0;
+  CheckpointDemand::Level demand_ = CheckpointDemand::Level::Changed;
   std::optional<std::uint64_t> written_at_end_;  // before the snapshot that the job ends with
   std::optional<Awaited> awaited_;
   std::optional<Rest> rest_;

@@ -80,6 +80,8 @@ class Task::Context final : public OperatorContext, public RunningTask {
 
   JobServices& job() const override { return task_.environment_; }
   bool request_checkpoint() override { return checkpointed() && task_.environment_.request_checkpoint(); }
+  void declare_commits(SinkCommits commits) override { commits_ = commits; }
+  void note_change() override { task_.raise_demand(CheckpointDemand::Level::Changed); }
   bool awaits_aligned_barrier() const override {
     if (!task_.awaited_) return false;
     const Barrier& barrier = task_.awaited_->barrier;
@@ -123,6 +125,7 @@ class Task::Context final : public OperatorContext, public RunningTask {
 
   EventTime watermark_ = EventTime::min();
   OperatorTimer timer_;
+  SinkCommits commits_ = SinkCommits::Periodic;
   bool awaits_switch_ = false;
   TimeSaid said_;            // to what reads the operator's outputs
   std::size_t emitted_ = 0;  // records, since the task got its channels

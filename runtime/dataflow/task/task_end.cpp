@@ -69,6 +69,7 @@ bool Task::step_finish() {
   for (auto& edge : edges_) edge->broadcast(End{});
   finishing_.reset();
   finished_ = true;
+  raise_demand(CheckpointDemand::Level::Changed);
   act_on_trigger();
   environment_.finished();
   return true;

@@ -38,6 +38,7 @@ void Task::process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
 
 void Task::call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   activate(node);
+  raise_demand(contexts_[node]->commits_ == SinkCommits::Prompt ? CheckpointDemand::Level::Results : CheckpointDemand::Level::Changed);
   if (overdrawn_) pace_.took(node, batch->size());
   if (LateRecords* late = contexts_[node]->late_; late != nullptr && !late->passes(*batch, input)) {
     late->add(std::move(batch), input);
@@ -67,6 +68,7 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
   if (watcher_) watcher_(node, port, *batch);
   if (port >= ports.size() || ports[port].empty()) return count_unread(node, port, *batch);
   if (batch->size() == 0) return;
+  raise_demand(CheckpointDemand::Level::Changed);
   if (meter_) meter_->emitted(node, batch->size());
   if (batch->origin.read_ns == 0) batch->origin.read_ns = origin_.read_ns;
   const EventTime split_watermark = std::max(batch->origin.watermark, contexts_[node]->results_watermark_);

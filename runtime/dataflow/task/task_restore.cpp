@@ -47,6 +47,10 @@ void Task::open(std::uint32_t node) {
   active_ = node;
   const MetricScope scope(nodes_[node].metrics.get());
   nodes_[node].op->open(*contexts_[node]);
+  SinkCommits& commits = contexts_[node]->commits_;
+  if (commits == SinkCommits::None && dynamic_cast<const ChangeHolder*>(nodes_[node].op.get()) != nullptr) commits = SinkCommits::Prompt;
+  const bool is_backfill = backfill::prefix_size(nodes_[node].name) > 0;  // whose phases advance with checkpoints
+  if (is_backfill || (writes_records(nodes_[node]) && commits == SinkCommits::Periodic)) raise_demand(CheckpointDemand::Level::Periodic);
   nodes_[node].metrics->check();
   contexts_[node]->hold_late_records();
   refuse_unclaimed(node);

@@ -431,6 +431,7 @@ Result<JobSpec> job_spec(const api::SubmitRequest& request) {
   spec.parallelism = request.parallelism.value_or(spec.parallelism);
   spec.key_groups = request.key_groups.value_or(spec.key_groups);
   spec.checkpoint_interval = milliseconds(request.checkpoint_interval_ms).value_or(kCheckpointInterval);
+  spec.adaptive_checkpoints = request.adaptive_checkpoints.value_or(!request.checkpoint_interval_ms);
   spec.restart = restart_options(request.restart);
   spec.alignment_limit = milliseconds(request.alignment_limit_ms).value_or(spec.alignment_limit);
   spec.retained = request.retained.value_or(spec.retained);

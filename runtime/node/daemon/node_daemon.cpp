@@ -105,7 +105,7 @@ api::SubmitRequest submit_defaults(const NodeOptions& options) {
     return static_cast<std::uint32_t>(std::min<std::int64_t>(time.count(), kLongest));
   };
   api::SubmitRequest defaults;
-  defaults.checkpoint_interval_ms = milliseconds(options.checkpoint.interval);
+  if (options.checkpoint.interval) defaults.checkpoint_interval_ms = milliseconds(*options.checkpoint.interval);
   defaults.alignment_limit_ms = milliseconds(options.checkpoint.alignment_limit);
   defaults.retained = options.checkpoint.retained;
   if (options.replication != 0) defaults.replication = options.replication;

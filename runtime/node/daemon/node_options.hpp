@@ -47,7 +47,7 @@ struct WorkerLimits {
 
 /// What a job has that does not say otherwise.
 struct CheckpointDefaults {
-  Duration interval{10'000};
+  std::optional<Duration> interval = {};  // empty: adaptive
   std::uint32_t retained = 2;
   Duration alignment_limit = kDefaultAlignmentLimit;
   std::uint64_t store_bytes = 0;   // the most that a job's may take on a node; 0: what the disk holds

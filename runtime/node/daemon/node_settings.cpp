@@ -69,6 +69,19 @@ NodeSetting time(std::string key, std::string help, Member<Duration> member, Dur
       [](Duration value) { return to_text(value); });
 }
 
+NodeSetting time_or_auto(std::string key, std::string help, Member<std::optional<Duration>> member) {
+  return setting<std::optional<Duration>>(
+      std::move(key), "TIME", std::move(help), std::move(member),
+      [](const std::string& text) -> Result<std::optional<Duration>> {
+        if (text == "auto") return std::optional<Duration>();
+        const auto duration = parse_duration(text);
+        if (!duration) return duration.error();
+        if (*duration <= Duration(0)) return Error{"it must be longer than 0"};
+        return std::optional(*duration);
+      },
+      [](std::optional<Duration> value) { return value ? to_text(*value) : "auto"; });
+}
+
 /// In the largest unit that divides it, so that it reads back as the same.
 std::string exact_bytes(std::uint64_t bytes) {
   for (const auto& [unit, shift] : {std::pair{"GiB", 30}, std::pair{"MiB", 20}, std::pair{"KiB", 10}}) {
@@ -223,7 +236,8 @@ std::vector<NodeSetting> make_settings() {
           "worker.threads", "threads of a job's process; 0: one per core", [](O& o) -> auto& { return o.worker.threads; }, 0),
       path("worker.python", "FILE", "the interpreter for jobs with Python functions; unless set, WEIR_PYTHON or python3",
            [](O& o) -> auto& { return o.worker.python; }),
-      time("checkpoint.interval", "default time between a job's checkpoints", [](O& o) -> auto& { return o.checkpoint.interval; }),
+      time_or_auto("checkpoint.interval", "default time between a job's checkpoints; auto follows the work",
+                   [](O& o) -> auto& { return o.checkpoint.interval; }),
       number(
           "checkpoint.retained", "completed checkpoints to keep per job", [](O& o) -> auto& { return o.checkpoint.retained; }, 1,
           kMostRetained),

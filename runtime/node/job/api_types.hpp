@@ -263,9 +263,10 @@ struct SubmitRequest {
   std::vector<std::string> writes;                 // files; the node that takes the request finds them out
   std::optional<std::vector<std::string>> accept = {};  // states in a script's savepoint that may go on though their premises change
   std::optional<std::string> links = {};                // to the cluster's catalog; set by the receiving node
+  std::optional<bool> adaptive_checkpoints = {};        // absent: if no interval is set
 };
 WEIR_LAZY_RECORD(SubmitRequest, bundle, name, options, parallelism, key_groups, checkpoint_interval_ms, alignment_limit_ms, retained,
-                 replication, restart, from_savepoint, drop_state, moved, token, writes, accept, links);
+                 replication, restart, from_savepoint, drop_state, moved, token, writes, accept, links, adaptive_checkpoints);
 
 /// POST jobs/{id}/savepoint: ends the job with one, unless it is to keep running.
 struct SavepointRequest {

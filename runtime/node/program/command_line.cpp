@@ -114,7 +114,7 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   directory("state-dir", run.state_dir, "directory for checkpoints; turns them on");
   option("state-limit", text.state_limit, "BYTES [the disk's capacity]", "size limit of --state-dir");
   add_state_options(app, run, text);
-  option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) {
+  option("checkpoint-interval", text.interval, "TIME [follows the work]", "time between checkpoints")->each([&](const std::string&) {
     text.interval_given = true;
   });
   option("alignment-limit", text.alignment_limit, "TIME [" + to_text(kDefaultAlignmentLimit) + "]",
@@ -276,6 +276,7 @@ void resolve(RunOptions& run, const EngineText& text) {
   const Duration interval = option_value("checkpoint-interval", parse_duration(text.interval));
   if (interval.count() == 0) throw Failure("option --checkpoint-interval must be longer than 0");
   if (has_checkpoints) run.job.checkpoint.interval = interval;
+  run.job.checkpoint.adaptive = !text.interval_given;
   if (!text.state_limit.empty()) run.state_limit_bytes = option_value("state-limit", parse_bytes(text.state_limit));
   if (!text.worker_memory.empty()) run.memory_bytes = option_value("worker-memory", parse_bytes(text.worker_memory));
   if (run.memory_bytes != 0 && run.memory_bytes < kLeastMemoryBytes) throw Failure("--worker-memory must be at least 64MiB");

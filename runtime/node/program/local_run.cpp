@@ -18,6 +18,7 @@ void run_locally(JobGraph graph, const LocalRun& options) {
   job_options.threads = options.threads;
   job_options.restart.attempts = options.attempts;
   job_options.checkpoint.interval = implied_checkpoint_interval(graph);
+  job_options.checkpoint.adaptive = true;
   std::optional<TemporaryStateDirectory> temporary;
   std::unique_ptr<CheckpointStore> store;
   if (job_options.checkpoint.interval)

@@ -141,6 +141,7 @@ HttpAnswer JobRoutes::forward_submission(const HttpCall& call, const std::string
   api::SubmitRequest older = *request;
   older.options = wire::legacy::with_links(older.options, *links);
   older.links.reset();
+  older.adaptive_checkpoints.reset();
   request->links = *links;
   return cluster_.ask(
       {.method = "POST", .path = leader_path, .body = api::to_json(*request), .socket = call.socket, .legacy_body = api::to_json(older)});

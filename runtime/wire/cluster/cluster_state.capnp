@@ -198,6 +198,7 @@ struct JobSpec {
   dropState @12 :List(Text);
   moved @13 :List(Option);     # from name to value
   replicationFollowsQuorum @14 :Bool;
+  adaptiveCheckpoints @15 :Bool;
 }
 
 struct Option {

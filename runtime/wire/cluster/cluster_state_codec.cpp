@@ -80,6 +80,7 @@ void write(const JobSpec& ours, schema::JobSpec::Builder stored) {
   stored.setRetained(ours.retained);
   stored.setReplication(ours.replication);
   stored.setReplicationFollowsQuorum(ours.replication_follows_quorum);
+  stored.setAdaptiveCheckpoints(ours.adaptive_checkpoints);
   stored.setFromSavepoint(text(ours.from_savepoint));
   write_texts(ours.writes, stored.initWrites(size_of(ours.writes)));
   write_texts(ours.drop_state, stored.initDropState(size_of(ours.drop_state)));
@@ -100,6 +101,7 @@ JobSpec read(schema::JobSpec::Reader stored) {
   spec.retained = stored.getRetained();
   spec.replication = stored.getReplication();
   spec.replication_follows_quorum = stored.getReplicationFollowsQuorum();
+  spec.adaptive_checkpoints = stored.getAdaptiveCheckpoints();
   spec.from_savepoint = text(stored.getFromSavepoint());
   spec.writes = read_texts(stored.getWrites());
   spec.drop_state = read_texts(stored.getDropState());

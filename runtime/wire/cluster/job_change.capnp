@@ -20,6 +20,7 @@ struct JobPlan {
   cuts @11 :List(Cuts);
   branches @12 :List(Setting);
   autoscale @13 :UInt32;
+  adaptiveCheckpoints @14 :Bool;
 }
 
 struct PlanStep {

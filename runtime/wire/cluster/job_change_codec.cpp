@@ -100,6 +100,7 @@ void write(const JobPlan& ours, schema::JobPlan::Builder stored) {
   write_places(ours.places, stored.initPlaces(size_of(ours.places)));
   write_numbers(ours.limits, stored.initLimits(size_of(ours.limits)), kSame);
   write_texts(ours.paused, stored.initPaused(size_of(ours.paused)));
+  stored.setAdaptiveCheckpoints(ours.adaptive_checkpoints);
   if (ours.checkpoint_interval) stored.setCheckpointIntervalMs(ours.checkpoint_interval->count());
   stored.setAlignmentLimitMs(ours.alignment_limit.count());
 }
@@ -119,6 +120,7 @@ JobPlan read(schema::JobPlan::Reader stored) {
   plan.places = read_places(stored.getPlaces());
   plan.limits = read_numbers<decltype(plan.limits)>(stored.getLimits(), kSame);
   for (const auto source : stored.getPaused()) plan.paused.insert(text(source));
+  plan.adaptive_checkpoints = stored.getAdaptiveCheckpoints();
   plan.checkpoint_interval = duration(stored.getCheckpointIntervalMs());
   plan.alignment_limit = Duration(stored.getAlignmentLimitMs());
   return plan;

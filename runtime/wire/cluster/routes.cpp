@@ -33,7 +33,7 @@ bool is_for_worker(std::string_view kind) {
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ListsCopied, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished,
                    WorkerFailed, WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, ChangeReported,
-                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport, LaneNotice, MountFailed>(kind);
+                   PartsCounted, PartsCopied, StorageDeclared, UploadReply, DiskReport, LaneNotice, MountFailed, WorkerDemand>(kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }
