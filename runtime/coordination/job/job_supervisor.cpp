@@ -87,6 +87,7 @@ void JobSupervisor::ready(std::uint32_t task, ProcessingTime now) {
     return effects_.push_back(effect::Complete{restored_from_, Duration(0)});  // and no Go
   }
   coordinator_.start(restored_from_, attempt_, now);
+  if (policy_.isolating()) pace().hurry(now + policy_.isolation_limit());
   effects_.push_back(effect::Go{restored_from_});
   end_if_due(now);
 }

@@ -88,6 +88,8 @@ class RestartPolicy {
 
   /// Whether the next attempt should run record by record, to tell which one fails.
   bool isolating() const { return isolating_; }
+  /// When such an attempt takes the checkpoint that ends the search. A single failure may have nothing to do with a record.
+  Duration isolation_limit() const { return Duration(times_ > 1 ? 30'000 : 3000); }
 
  private:
   Decision decide(bool worth_it, std::uint32_t times) {
