@@ -33,9 +33,10 @@ struct ViewQuestion {
   std::uint64_t checkpoint = 0;  // these three as in a PageWanted
   std::uint64_t from = 0;
   std::string filter = {};
-  bool wants_cut = false;  // requests an aligned checkpoint; no task replies
+  bool wants_cut = false;     // requests an aligned checkpoint; no task replies
+  std::uint32_t wait_ms = 0;  // only to a ViewServer: reply once there is a cut after `checkpoint`, with that cut in `next`
 };
-WEIR_LAZY_RECORD(ViewQuestion, request, asker, node, job, attempt, task, view, checkpoint, from, filter, wants_cut);
+WEIR_LAZY_RECORD(ViewQuestion, request, asker, node, job, attempt, task, view, checkpoint, from, filter, wants_cut, wait_ms);
 
 struct ViewOutline {
   std::string name;

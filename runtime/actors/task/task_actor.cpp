@@ -28,7 +28,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kStepsPerRun = 16;  // batches between two looks at the mailbox
+constexpr std::size_t kStepsPerRun = 16;                 // batches between two looks at the mailbox
 constexpr std::chrono::milliseconds kDisposeAfter(200);  // freeing a retired task's state is work that the switch can do without
 constexpr std::chrono::seconds kRetirementTimeout(3);    // the job is paused meanwhile, and the store may be down
 constexpr std::int64_t kLongRunNs = 3'000'000;           // longer than a task of quick steps ever runs
@@ -116,6 +116,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
 
   void read_views(const message::ReadViews& read) {
     const wire::ViewQuestion& wanted = read.wanted;
+    if (read.reply && wanted.wait_ms > 0) return views_.notify_of_cut(read, now());
     if (read.reply) return answer_views(wanted, read.reply);
     const auto reply = [self = self_, to = caf::actor_cast<caf::actor>(self_->current_sender()), number = options_.number,
                         empty = wire::ViewAnswers{wanted.request, wanted.asker}](std::optional<wire::TaskViews> answer) {
@@ -179,7 +180,8 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     if (arrived.attempt != options_.attempt) return;
     with_task([&](Task& task) {
       const std::uint32_t channel = arrived.item.channel;
-      if (channel >= wiring().input_edges.size()) throw Failure("a frame names input channel " + std::to_string(channel) + ", which does not exist");
+      if (channel >= wiring().input_edges.size())
+        throw Failure("a frame names input channel " + std::to_string(channel) + ", which does not exist");
       const PlanEdge& edge = options_.plan->edges[wiring().input_edges[channel]];
       task.on_element(channel, wire::receive_element(arrived.item, arrived.frame, arrived.blob, *options_.plan->graph_edge(edge).type,
                                                      call_began_ns()));
@@ -289,9 +291,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   void send(std::uint32_t edge, std::uint32_t channel, Element element) override {
     parcels_.send(wiring().receivers[edge][channel], std::move(element));
   }
-  void grant(std::uint32_t channel, const Grant& grant) override {
-    parcels_.grant(wiring().senders[channel], grant);
-  }
+  void grant(std::uint32_t channel, const Grant& grant) override { parcels_.grant(wiring().senders[channel], grant); }
   bool await_credit() override {
     parcels_.hand_over();
     if (!credit_wait_) credit_wait_.emplace(self_, cell().call);
@@ -305,8 +305,8 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     const NodeId id = options_.plan->vertices[wiring().vertex].nodes[node];
     storing_bytes_ += chunk.block.size_bytes();
     reporter_.add_chunk(checkpoint, node, chunk);
-    self_->send(options_.writer, message::StoreChunk{options_.attempt, options_.number, id, checkpoint,
-                                                     std::make_shared<StateChunk>(std::move(chunk))});
+    self_->send(options_.writer,
+                message::StoreChunk{options_.attempt, options_.number, id, checkpoint, std::make_shared<StateChunk>(std::move(chunk))});
   }
   bool may_store() const override { return storing_bytes_ < options_.storing_bytes; }
   void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) override {
@@ -315,8 +315,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
       reporter_.end_snapshot(*task_, checkpoint, mode);
       self_->send(options_.writer, message::SnapshotDone{options_.attempt, options_.number, checkpoint, mode});
     } else {
-      self_->send(options_.job,
-                  message::Stored{options_.attempt, options_.number, checkpoint, std::make_shared<StoredParts>()});
+      self_->send(options_.job, message::Stored{options_.attempt, options_.number, checkpoint, std::make_shared<StoredParts>()});
     }
   }
   void finished() override {
@@ -478,8 +477,8 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   caf::event_based_actor* self_;
   TaskActorOptions options_;
   std::shared_ptr<const Plan> made_by_ = options_.plan;  // operators may refer to their factories
-  std::string operators_;  // of the task
-  std::map<std::string, LaneProgress> lanes_;  // by sink; outlives the threads of the task's sinks
+  std::string operators_;                                // of the task
+  std::map<std::string, LaneProgress> lanes_;            // by sink; outlives the threads of the task's sinks
   std::unique_ptr<Task> task_;
   bool running_ = false;    // told to go
   bool failed_ = false;     // nothing touches the task any more

@@ -45,6 +45,15 @@ void TaskViewReader::find_views(const std::vector<TaskNode>& nodes) {
 void TaskViewReader::on_cut(CheckpointId checkpoint) {
   cut_wanted_since_.reset();
   for (KeptView* view : views_) view->on_cut(checkpoint);
+  cut_ = std::max(cut_, checkpoint);
+  for (const auto& [read, deadline] : std::exchange(waiting_, {})) read.reply(wire::TaskViews{.next = cut_});
+}
+
+void TaskViewReader::notify_of_cut(message::ReadViews read, ProcessingTime now) {
+  if (cut_ > read.wanted.checkpoint) return read.reply(wire::TaskViews{.next = cut_});
+  std::erase_if(waiting_, [now](const auto& entry) { return entry.second < now; });
+  const ProcessingTime deadline = now + Duration(read.wanted.wait_ms);
+  waiting_.emplace_back(std::move(read), deadline);
 }
 
 void TaskViewReader::on_complete(CheckpointId checkpoint) { complete_ = std::max(complete_, checkpoint); }

@@ -61,8 +61,12 @@ class TaskViewReader {
 
   /// The caller fills in the fields that identify the task.
   wire::TaskViews answer(const wire::ViewQuestion& wanted);
+  /// For a question with `wait_ms`. There is no reply if the time runs out.
+  void notify_of_cut(message::ReadViews read, ProcessingTime now);
 
  private:
+  std::vector<std::pair<message::ReadViews, ProcessingTime>> waiting_;  // with their deadlines
+  CheckpointId cut_ = 0;
   std::vector<KeptView*> views_;
   CheckpointId complete_ = 0;
   std::optional<ProcessingTime> cut_wanted_since_;

@@ -76,7 +76,9 @@ void ViewServer::serve(MessageChannel& channel) {
 wire::ViewAnswers ViewServer::answer(std::vector<wire::ViewQuestion> questions) {
   const auto awaited = std::make_shared<AwaitedAnswers>();  // shared with the tasks, which may answer after the timeout
   awaited->missing = questions.size();
+  Duration timeout = kTaskAnswerTimeout;
   for (wire::ViewQuestion& question : questions) {
+    if (question.wait_ms > 0) timeout = std::min(timeout, Duration(question.wait_ms));
     const caf::actor task = task_for(question);
     if (!task) return {};
     const auto reply = [awaited, number = question.task](std::optional<wire::TaskViews> answer) {
@@ -85,7 +87,7 @@ wire::ViewAnswers ViewServer::answer(std::vector<wire::ViewQuestion> questions) 
     caf::anon_send(task, message::ReadViews{std::move(question), reply});
   }
   std::unique_lock lock(awaited->mutex);
-  awaited->complete.wait_for(lock, kTaskAnswerTimeout, [&] { return awaited->missing == 0; });
+  awaited->complete.wait_for(lock, timeout, [&] { return awaited->missing == 0; });
   return {.tasks = std::exchange(awaited->found, {})};
 }
 

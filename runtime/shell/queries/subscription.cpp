@@ -124,7 +124,7 @@ Result<ChangePage, QueryError> Subscription::next(Duration wait) try {
       ChangePage page = step();
       available_ = steady_now();
       last_notice_.clear();
-      if (page.kind == ChangePage::Kind::Nothing) std::this_thread::sleep_for(std::min(wait, kSubscriptionPoll));
+      if (page.kind == ChangePage::Kind::Nothing) await_changes(wait);
       else if (page.kind != ChangePage::Kind::Changes || !page.rows.empty()) return page;
     } catch (const ViewUnavailable& cause) {
       if (phase_ == Phase::Snapshot) lose_position("its job was restarted or changed while the snapshot was being read");
@@ -137,6 +137,14 @@ Result<ChangePage, QueryError> Subscription::next(Duration wait) try {
   return ChangePage();
 } catch (...) {
   return current_query_error();
+}
+
+/// Falls back to polling if the workers cannot notify, or if a notification has not led to progress.
+void Subscription::await_changes(Duration wait) {
+  const ProcessingTime next_poll = steady_now() + std::min(wait, kSubscriptionPoll);
+  was_notified_ =
+      !was_notified_ && phase_ == Phase::Waiting && reader_.await_cut(find_view(), position_.checkpoint, std::min(wait, kOwnPoll));
+  if (!was_notified_) std::this_thread::sleep_for(next_poll - steady_now());
 }
 
 /// May return Changes without rows.
@@ -212,6 +220,7 @@ ChangePage Subscription::read_changes() {
 }
 
 ChangePage Subscription::progress() {
+  was_notified_ = false;
   position_ = {target_.checkpoint, target_.digest};
   phase_ = Phase::Waiting;
   pinned_ = nullptr;

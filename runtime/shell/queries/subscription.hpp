@@ -68,6 +68,7 @@ class Subscription {
   ChangePage start();
   ChangePage read_snapshot();
   void look_for_changes();
+  void await_changes(Duration wait);
   ChangePage read_changes();
   ChangePage progress();
   void lose_position(const std::string& why);
@@ -84,6 +85,7 @@ class Subscription {
   std::vector<wire::ViewQuestion> unread_;
   rows::ChangeRange range_;  // the next changes to read
   ProcessingTime available_ = {};
+  bool was_notified_ = false;  // since the last progress
   ProcessingTime next_own_poll_ = {};
   std::string last_notice_;
 };

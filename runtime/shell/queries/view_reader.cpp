@@ -98,6 +98,30 @@ bool ViewReader::should_poll(const SurveyedJob& job, std::uint64_t after, Durati
   return true;
 }
 
+bool ViewReader::await_cut(const FoundView& found, std::uint64_t after, Duration timeout) {
+  WorkerQuestions questions;
+  for (wire::ViewQuestion& question : questions_for(found, after, rows::packed_request(rows::ViewRequest::Cuts))) {
+    question.wait_ms = static_cast<std::uint32_t>(timeout.count());
+    questions[worker_address_of(found.job, question.task)].questions.push_back(question);
+  }
+  if (timeout <= Duration(0) || found.job.has_failed || !access_.ask_workers || questions.contains("")) return false;
+  std::unique_lock lock(mutex_);
+  const auto has_cut = [&] { return notes_of(found.job).cut > after; };
+  if (!wait_ended_.wait_for(lock, timeout, [&] { return has_cut() || notes_of(found.job).awaited_until <= steady_now(); })) return false;
+  if (has_cut()) return true;
+  notes_of(found.job).awaited_until = steady_now() + timeout;
+  lock.unlock();
+  const auto answers = access_.ask_workers(questions);
+  lock.lock();
+  JobNotes& notes = notes_of(found.job);
+  notes.awaited_until = {};
+  // An older worker answers at once, and with a page.
+  if (answers && answers->size() == found.view.tasks.size() && std::ranges::none_of(*answers, &wire::TaskViews::has_page))
+    notes.cut = std::max(notes.cut, std::ranges::min_element(*answers, {}, &wire::TaskViews::next)->next);
+  wait_ended_.notify_all();
+  return has_cut();
+}
+
 SurveyPtr ViewReader::pin(ViewSurvey survey) {
   for (SurveyedJob& job : survey.jobs) job.is_pinned = true;
   auto pinned = std::make_shared<const ViewSurvey>(std::move(survey));

@@ -2,6 +2,7 @@
 // nodes' relays, or to the stored views of a failed job. Thread-safe.
 #pragma once
 
+#include <condition_variable>
 #include <map>
 #include <mutex>
 #include <vector>
@@ -27,6 +28,9 @@ class ViewReader {
   std::uint64_t newest_cut(const SurveyedJob& job, std::uint64_t seen);
   /// Lets the subscribers of a job share their polling. Returns true if a later cut is known, or if no caller has got true within `interval`.
   bool should_poll(const SurveyedJob& job, std::uint64_t after, Duration interval);
+  /// Waits until the job has a cut after this one, and returns true then. Of a job's subscribers, only one waits at the workers. Returns
+  /// at once if they cannot notify it.
+  bool await_cut(const FoundView& found, std::uint64_t after, Duration timeout);
   /// The tasks keep the survey's cuts for as long as the result lives.
   SurveyPtr pin(ViewSurvey survey);
 
@@ -36,6 +40,7 @@ class ViewReader {
     ProcessingTime cut_requested = {};
     ProcessingTime polled = {};
     ProcessingTime used = {};
+    ProcessingTime awaited_until = {};  // by a subscriber
   };
 
   std::vector<wire::TaskViews> send(const SurveyedJob& job, const std::vector<wire::ViewQuestion>& questions);
@@ -49,6 +54,7 @@ class ViewReader {
   std::mutex mutex_;                                                   // guards these two
   std::map<std::pair<std::uint64_t, std::uint64_t>, JobNotes> notes_;  // by job and attempt
   std::vector<std::weak_ptr<const ViewSurvey>> pinned_;
+  std::condition_variable wait_ended_;
   RepeatingThread maintenance_;
 };
 
