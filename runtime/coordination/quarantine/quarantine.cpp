@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/coordination/fault_findings.hpp>
 #include <weir/coordination/store_deadlines.hpp>
 
 namespace weir {
@@ -23,8 +24,8 @@ void Quarantine::hold(const NodeFault& fault, ProcessingTime now) {
     const auto before = readmitted_.extract(fault.key());
     const Duration first = fault.job == 0 ? kFirstHold : kFirstJobHold;
     held.hold = before ? std::min(2 * before.mapped().hold, kLongestHold) : first;
-    changes_.push_back({fault});
   }
+  if (is_new || (diagnosis::endangers_replicas(fault) && !diagnosis::endangers_replicas(held.fault))) changes_.push_back({fault});
   held.fault = fault;
   held.until = now + held.hold;
 }

@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/coordination/job_evidence.hpp>
 #include <weir/coordination/quarantine.hpp>
 #include <weir/coordination/store_deadlines.hpp>
@@ -68,6 +69,18 @@ TEST_CASE("a hung disk is quarantined, and is held twice as long each time it fa
     CHECK(cluster.usable() == cluster.all);
   }
   CHECK_FALSE(cluster.quarantine.next_event());
+}
+
+TEST_CASE("a full disk that then fails is reported again, since its replicas must now be replaced") {
+  ProbedCluster cluster;
+  const auto changes_after = [&](const DiskReport& report) {
+    cluster.quarantine.on_report(3, report, cluster.now);
+    cluster.quarantine.review(cluster.unheard, cluster.now);
+    return cluster.quarantine.take_changes().size();
+  };
+  CHECK(changes_after({.error = "full", .details = {.code = error_codes::kDiskFull}}) == 1);
+  CHECK(changes_after({.error = "broken"}) == 1);
+  CHECK(changes_after({.error = "broken"}) == 0);
 }
 
 TEST_CASE("a slow disk is quarantined only while the others are fast") {
