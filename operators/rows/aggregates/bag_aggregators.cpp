@@ -145,7 +145,7 @@ class BestOfAll final : public BagAggregator {
   void append_result(const Bag& bag, Vector& out) const override {
     const SortedValues::Counts& counts = static_cast<const SortedValues&>(bag).counts();
     if (counts.empty()) out.push_null();
-    else push_ordered(call.kind == AggregateKind::Min ? counts.begin()->first : counts.rbegin()->first, out);
+    else push_ordered(call.kind == AggregateKind::Min ? counts.front().value : counts.back().value, out);
   }
 };
 
@@ -224,11 +224,11 @@ class MultisetOfValues final : public BagAggregator {
  private:
   void append_result(const Bag& bag, Vector& out) const override {
     Vector& entries = out.edit_child();
-    for (const auto& [value, count] : static_cast<const SortedValues&>(bag).counts()) {
+    bag.for_each([&](std::string_view value, std::int64_t count, std::uint32_t) {
       push_packed(value, entries.edit_child(0));
       entries.edit_child(1).push_integer(count);
       entries.push_nested();
-    }
+    });
     out.push_nested();
   }
 };
@@ -248,14 +248,14 @@ class JsonMembers final : public BagAggregator {
   void append_result(const Bag& bag, Vector& out) const override {
     std::string object = "{";
     std::optional<std::string_view> last_name;
-    for (const auto& [value, count] : static_cast<const SortedValues&>(bag).counts()) {
-      const std::string_view name = std::string_view(value).substr(0, value.rfind('\0'));
+    bag.for_each([&](std::string_view value, std::int64_t count, std::uint32_t) {
+      const std::string_view name = value.substr(0, value.rfind('\0'));
       if (count > 1 || name == last_name)
         fail("JSON_OBJECTAGG needs unique keys, but a group has this duplicate key: " + std::string(name));
       if (last_name) object += ',';
       object.append(value, name.size() + 1);
       last_name = name;
-    }
+    });
     out.push(Text(object + "}"));
   }
 };
@@ -273,8 +273,7 @@ class Percentiles final : public BagAggregator {
   void append_result(const Bag& bag, Vector& out) const override {
     const SortedValues::Counts& counts = static_cast<const SortedValues&>(bag).counts();
     if (counts.empty() || call.fractions.empty()) return out.push_null();
-    double total = 0;
-    for (const auto& [value, count] : counts) total += static_cast<double>(count);
+    const double total = counts.summary();
     const bool is_array = call.type.id == TypeId::Array;
     for (const double fraction : call.fractions) (is_array ? out.edit_child() : out).push(at_rank(counts, fraction * (total - 1) + 1));
     if (is_array) out.push_nested();
@@ -284,12 +283,23 @@ class Percentiles final : public BagAggregator {
   static double at_rank(const SortedValues::Counts& counts, double rank) {
     const double below = std::floor(rank);
     const double above = std::ceil(rank);
-    const auto last = std::prev(counts.end());
-    auto at = counts.begin();
-    auto reached = static_cast<double>(at->second);
-    while (reached < below && at != last) reached += static_cast<double>((++at)->second);
-    if (reached >= above || at == last) return ordered_real(at->first);
-    return (above - rank) * ordered_real(at->first) + (rank - below) * ordered_real(std::next(at)->first);
+    const std::string_view lower = value_at(counts, below);
+    const std::string_view upper = above == below ? lower : value_at(counts, above);
+    return lower == upper ? ordered_real(lower) : (above - rank) * ordered_real(lower) + (rank - below) * ordered_real(upper);
+  }
+
+  static std::string_view value_at(const SortedValues::Counts& counts, double rank) {
+    std::string_view found = counts.back().value;
+    const auto contains_rank = [&](double count) {
+      if (count >= rank) return true;
+      rank -= count;
+      return false;
+    };
+    counts.search(contains_rank, [&](const SortedValues::Counted& entry) {
+      found = entry.value;
+      return false;
+    });
+    return found;
   }
 };
 

@@ -127,21 +127,19 @@ void CountedValues::for_each(const Visit& visit) const {
 }
 
 void SortedValues::change(std::string_view value, std::int64_t count, std::uint32_t /*bit*/) {
-  const auto at = counts_.lower_bound(value);
-  if (at == counts_.end() || at->first != value) {
-    if (count <= 0) return;
-    counts_.emplace_hint(at, value, count);
+  const auto make = [&] {
     bytes_ += value.size() + kChangeBytes;
-    return;
-  }
-  at->second += count;
-  if (at->second > 0) return;
-  counts_.erase(at);
-  bytes_ -= value.size() + kChangeBytes;
+    return Counted{std::string(value)};
+  };
+  counts_.edit(value, make, [&](Counted& entry) {
+    entry.count += count;
+    if (entry.count <= 0) bytes_ -= value.size() + kChangeBytes;
+    return entry.count > 0;
+  });
 }
 
 void SortedValues::for_each(const Visit& visit) const {
-  for (const auto& [value, count] : counts_) visit(value, count, 0);
+  counts_.for_each([&](const Counted& entry) { visit(entry.value, entry.count, 0); });
 }
 
 void AppendedValues::change(std::string_view value, std::int64_t /*count*/, std::uint32_t /*bit*/) {

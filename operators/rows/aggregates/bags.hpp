@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include <weir/rows/summary_tree.hpp>
 #include <weir/state/slot_index.hpp>
 
 namespace weir::rows {
@@ -112,7 +113,15 @@ class CountedValues final : public HashedValues {
 /// A multiset that is sorted by the values' bytes.
 class SortedValues final : public Bag {
  public:
-  using Counts = std::map<std::string, std::int64_t, std::less<>>;
+  struct Counted {
+    std::string value;
+    std::int64_t count = 0;
+
+    std::string_view key() const { return value; }
+    double summary() const { return static_cast<double>(count); }  // the frequencies of PERCENTILE may overflow an integer
+    static double combine(double a, double b) { return a + b; }
+  };
+  using Counts = SummaryTree<Counted>;
 
   const Counts& counts() const { return counts_; }
   void change(std::string_view value, std::int64_t count, std::uint32_t bit) override;
