@@ -90,7 +90,7 @@ bool CountedRows::change(JoinInput& input, std::size_t row, const Change& change
   const RowKey whole =
       prepared_.empty() ? key_in(key.hash, key_.assign(key.bytes).append(input.packed(row))) : prepared_[row - first_prepared_];
   if (change.sign < 0) {
-    const Slot slot = table_->find(whole);
+    const Slot slot = changed_slot_ = table_->find(whole);
     if (slot == kNoSlot) return false;
     Value value = read(*table_, slot);
     if (--value.count > 0) {
@@ -102,6 +102,7 @@ bool CountedRows::change(JoinInput& input, std::size_t row, const Change& change
     return true;
   }
   const auto [slot, is_new] = table_->find_or_add(whole, sizeof(Value));
+  changed_slot_ = slot;
   const Value old = read(*table_, slot);
   const Value value{old.count + 1, change.matches, change.until, static_cast<std::uint32_t>(key.hash)};
   table_->store(slot, value);
@@ -109,6 +110,12 @@ bool CountedRows::change(JoinInput& input, std::size_t row, const Change& change
   else if (!is_endless(value.until)) ends_.set(slot, value.until);
   else if (!is_endless(old.until)) ends_.cancel(slot);
   return is_new;
+}
+
+bool CountedRows::contains(JoinInput& input, std::size_t row) {
+  const RowKey& key = input.key(row);
+  if (const Slot large = large_.keys().find(key); large != kNoSlot) return large_.contains(large, input.packed(row));
+  return table_->find(key_in(key.hash, key_.assign(key.bytes).append(input.packed(row)))) != kNoSlot;
 }
 
 void CountedRows::prepare_changes(JoinInput& input, std::size_t first, std::size_t end) {
@@ -158,10 +165,8 @@ void CountedRows::find_in_table(const RowKey& key, std::uint32_t probe, JoinMatc
   } while (slot != oldest);
 }
 
-std::optional<JoinMatch> CountedRows::find_row(const RowKey& key, std::string_view row) {
-  key_.assign(key.bytes).append(row);
-  const Slot slot = table_->find(key_in(key.hash, key_));
-  if (slot == kNoSlot) return std::nullopt;
+std::optional<JoinMatch> CountedRows::find_again(const RowKey& key, Slot slot) const {
+  if (!table_->is_live(slot) || !table_->key(slot).bytes.starts_with(key.bytes)) return std::nullopt;
   return JoinMatch{table_->key(slot).bytes.substr(key.bytes.size()), nullptr, slot};
 }
 

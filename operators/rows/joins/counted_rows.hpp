@@ -39,6 +39,7 @@ class CountedRows {
   /// Adds or retracts a row of the input. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no
   /// effect.
   bool change(JoinInput& input, std::size_t row, const Change& change);
+  bool contains(JoinInput& input, std::size_t row);
   /// Computes the keys of a range of the input's rows, and prefetches their entries. Until the next call, only these rows may be changed.
   void prepare_changes(JoinInput& input, std::size_t first, std::size_t end);
 
@@ -47,11 +48,17 @@ class CountedRows {
   void find(const RowKey& key, std::uint32_t probe, JoinMatches& found);
   /// As in JoinLog.
   ProbedRows* probed() { return may_page_ ? &large_.probed() : nullptr; }
-  /// Only with state in memory.
-  std::optional<JoinMatch> find_row(const RowKey& key, std::string_view row);
+  /// These two as in SideState.
+  bool has_spilled() const { return table_->is_on_disk() || large_.keys().may_have_keys(); }
+  std::optional<JoinMatch> find_again(const RowKey& key, Slot slot) const;
+  /// The slot of the row in the last change(), unless rows have spilled.
+  Slot changed_slot() const { return changed_slot_; }
   /// Returns the number of copies of the row.
   std::int64_t count_of(const JoinMatch& match) const {
     return ProbedRows::is_source_of(match) ? large_.counts_of(match).count : read(*table_, match.number).count;
+  }
+  std::int64_t matches_of(const JoinMatch& match) const {
+    return ProbedRows::is_source_of(match) ? large_.counts_of(match).matches : read(*table_, match.number).matches;
   }
   /// Adds a match to the row's count, or removes one. Returns the previous count.
   std::int64_t count_match(const JoinMatch& match, Sign sign);
@@ -98,6 +105,7 @@ class CountedRows {
   SlotTimers ends_;
   std::string key_;  // scratch space for the current entry's key
   RowTable* table_ = nullptr;
+  Slot changed_slot_ = kNoSlot;
   bool may_page_;
   LargeCountedKeys large_;
   JoinMatches in_page_;  // scratch space

@@ -1,108 +1,169 @@
 #include <weir/rows/hot_key_index.hpp>
 
-#include <vector>
+#include <weir/base/mapped.hpp>
 
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kHotKeyRows = 128;     // with fewer rows, a vectorized test of all is faster than an index search
-constexpr std::size_t kRowsPerIndexed = 4;   // new rows per indexed row after which the indexes are discarded
-constexpr std::size_t kFirstTestedRows = 4;  // if one match is enough; each further round tests twice as many
+constexpr std::size_t kHotKeyRows = 128;           // with fewer rows, a vectorized test of all is faster than an index search
+constexpr std::uint32_t kScansPerIndex = 8;        // they cost about as much as building it
+constexpr std::size_t kMostScannedKeys = 1 << 16;  // a few megabytes of counters
+constexpr std::size_t kRowsPerIndexed = 4;         // new rows per indexed row after which the indexes are discarded
+constexpr std::size_t kFirstTestedRows = 4;        // if one match is enough; each further round tests twice as many
 
-bool both_sides_append(const JoinSpec& spec) {
-  return !spec.sides[kLeftSide].type->has_signs() && !spec.sides[kRightSide].type->has_signs();
+bool first_match_decides(const JoinSpec& spec) {
+  return !makes_pairs(spec.type) && !spec.sides[kLeftSide].type->has_signs() && !spec.sides[kRightSide].type->has_signs();
+}
+
+JoinRanges unbounded_ranges() {
+  JoinRanges ranges;
+  ranges.alternatives.push_back({{std::nullopt, std::nullopt}, {std::nullopt, std::nullopt}});
+  return ranges;
 }
 
 }  // namespace
 
 bool HotKeyIndex::helps(const JoinSpec& spec) {
-  return !makes_pairs(spec.type) && !spec.condition.is_true() && spec.condition.is_deterministic() &&
-         (both_sides_append(spec) || JoinBand::of(spec));
+  if (spec.condition.is_true() || !spec.condition.is_deterministic()) return false;
+  return first_match_decides(spec) || !JoinRanges::of(spec, kLeftSide).alternatives.empty();
 }
 
-HotKeyIndex::HotKeyIndex(const JoinSpec& spec, std::uint32_t side, Stored stored, JoinOutput& output)
+HotKeyIndex::HotKeyIndex(const JoinSpec& spec, std::uint32_t side, SideState& stored, JoinOutput& output)
     : side_(side),
       stored_(stored),
       output_(output),
-      band_(JoinBand::of(spec)),
-      one_is_enough_(side == kRightSide && both_sides_append(spec)) {}
+      ranges_(JoinRanges::of(spec, side)),
+      one_is_enough_(side == kRightSide && first_match_decides(spec)),
+      drops_matched_(!makes_pairs(spec.type) && stored.log() != nullptr) {
+  if (ranges_.alternatives.empty()) ranges_ = unbounded_ranges();
+}
 
-void HotKeyIndex::find(const RowBatch& probes, std::uint32_t probe, const RowKey& key, JoinMatches& found) {
-  const Vector* const values = band_ ? &probes.column(band_->columns[1 - side_]) : nullptr;
-  if (values != nullptr && values->is_null(probe)) return;
-  const auto known = indexes_.find(key.bytes);
-  Index* index = known == indexes_.end() ? nullptr : &known->second;
+void HotKeyIndex::open(const OperatorContext& task) {
+  for (JoinRanges::Alternative& alternative : ranges_.alternatives) {
+    alternative.stored.open(task);
+    alternative.probe.open(task);
+  }
+}
+
+void HotKeyIndex::begin(const RowBatch& batch, std::uint32_t side) {
+  batch_ = &batch;
+  unevaluated_ = side == side_ ? &JoinRanges::Alternative::stored : &JoinRanges::Alternative::probe;
+  is_disabled_ = is_disabled_ || stored_.has_spilled();
+  if (is_disabled_) clear();
+}
+
+/// The condition may never reach an end that fails, such as a division by zero. So the join continues without ranges, and its test decides.
+bool HotKeyIndex::evaluate(RangeEnds JoinRanges::Alternative::* ends, const Vectors& columns, std::size_t size) try {
+  for (JoinRanges::Alternative& alternative : ranges_.alternatives) (alternative.*ends).assign(columns, size);
+  return true;
+} catch (const PermanentFailure&) {
+  is_disabled_ = !one_is_enough_ && !drops_matched_;
+  ranges_ = unbounded_ranges();
+  clear();
+  return false;
+}
+
+HotKeyIndex::Index* HotKeyIndex::index_of(const RowKey& key) {
+  const auto found = indexes_.find(key.bytes);
+  if (found == indexes_.end()) return nullptr;
+  if (unevaluated_ != nullptr && !evaluate(std::exchange(unevaluated_, nullptr), batch_->columns, batch_->size())) return nullptr;
+  return &found->second;
+}
+
+void HotKeyIndex::find(std::uint32_t probe, const RowKey& key, JoinMatches& found) {
+  Index* const index = index_of(key);
   if (index == nullptr) {
     const std::size_t before = found.size();
-    if (stored_.log != nullptr) stored_.log->find(key, {}, probe, found);
-    else stored_.counted->find(key, probe, found);
-    if (found.size() - before < kHotKeyRows) return;
-    index = &make_index(key, std::span(found).subspan(before));
-    found.resize(before);
+    stored_.find(key, probe, found);
+    if (found.size() - before >= kHotKeyRows && !is_disabled_) count_scan(key, std::span(found).subspan(before));
+    return;
   }
-  const bool is_bounded = values != nullptr && index->follows_band && band_->holds_for(values->integer(probe));
-  search(*index, is_bounded ? std::optional(values->integer(probe)) : std::nullopt, key, probe);
+  offered_.clear();
+  for (std::size_t i = 0; i < index->size(); ++i) {
+    if (const auto range = ranges_.alternatives[i].probe.of(probe)) search((*index)[i], *range, key, probe);
+  }
+  if (index->size() > 1 || stored_.log() == nullptr) remove_duplicates();
   found.insert(found.end(), offered_.begin(), offered_.end());
 }
 
-/// Fills offered_ with the rows within the band around a value of the other side, or with all rows if there is no value.
-void HotKeyIndex::search(Index& index, std::optional<Int128> value, const RowKey& key, std::uint32_t probe) {
-  const auto bound = [&](const std::optional<Int128>& of_right, const std::optional<Int128>& of_left) -> std::optional<Int128> {
-    if (side_ == kRightSide) return of_right ? std::optional(*value + *of_right) : std::nullopt;
-    return of_left ? std::optional(*value - *of_left) : std::nullopt;
-  };
-  const std::optional<Int128> from = value ? bound(band_->least, band_->most) : std::nullopt;
-  const std::optional<Int128> to = value ? bound(band_->most, band_->least) : std::nullopt;
+bool HotKeyIndex::find_differences(std::uint32_t probe, const RowKey& key, JoinMatches& found) {
+  Index* const index = ranges_.other_probe_columns ? index_of(key) : nullptr;
+  if (index == nullptr || !is_same_in_next_row(*batch_, probe, *ranges_.other_probe_columns)) return false;
+  const RangeEnds& ends = ranges_.alternatives.front().probe;
+  const std::optional<JoinInterval> before = ends.of(probe);
+  const std::optional<JoinInterval> after = ends.of(probe + 1);
+  if (!before || !after || before->high < after->low || after->high < before->low) return false;
+  // A comparison with NaN may be false for all rows.
+  const auto is_nan_once = [](Int128 a, Int128 b) { return (a == JoinInterval::kHighest) != (b == JoinInterval::kHighest); };
+  if (is_nan_once(before->low, after->low) || is_nan_once(before->high, after->high)) return false;
   offered_.clear();
+  search(index->front(), {std::min(before->low, after->low), std::max(before->low, after->low)}, key, probe);
+  search(index->front(), {std::min(before->high, after->high), std::max(before->high, after->high)}, key, probe);
+  remove_duplicates();
+  found.insert(found.end(), offered_.begin(), offered_.end());
+  for (const JoinMatch& match : offered_) found.emplace_back(match).probe = probe + 1;
+  return true;
+}
+
+/// Adds the rows that overlap the range to offered_, and erases the entries that it finds to be obsolete.
+void HotKeyIndex::search(Tree& tree, const JoinInterval& range, const RowKey& key, std::uint32_t probe) {
+  const JoinLog* const log = stored_.log();
+  std::vector<Entry> obsolete;
   std::size_t enough = kFirstTestedRows;
-  for (auto at = from ? index.entries.lower_bound({*from}) : index.entries.begin();
-       at != index.entries.end() && (!to || at->value <= *to);) {
-    std::optional<JoinMatch> match = match_of(*at, key);
-    at = match ? std::next(at) : index.entries.erase(at);
-    if (!match) continue;
-    match->probe = probe;
-    offered_.push_back(*match);
-    if (!one_is_enough_ || offered_.size() < enough) continue;
-    output_.test(offered_);
-    if (!offered_.empty()) return offered_.resize(1);
+  const auto offer = [&](const Entry& entry) {
+    if (entry.range.low > range.high) return false;
+    const bool has_expired = log != nullptr && entry.until <= log->gone_until();
+    const std::optional<JoinMatch> match = has_expired ? std::nullopt : stored_.find_again(key, {{}, entry.bucket, entry.number});
+    if (!match || (drops_matched_ && log->is_marked(*match))) obsolete.push_back(entry);
+    else offered_.emplace_back(*match).probe = probe;
+    if (!one_is_enough_ || offered_.size() < enough) return true;
     enough *= 2;
-  }
+    output_.test(offered_);
+    return offered_.empty();
+  };
+  tree.search([&](Int128 highest) { return highest >= range.low; }, offer);
+  for (const Entry& entry : obsolete) tree.edit(entry.key(), [&] { return entry; }, [](const Entry&) { return false; });
 }
 
-/// Returns nullopt if the row has been removed or needs no more matches.
-std::optional<JoinMatch> HotKeyIndex::match_of(const Entry& entry, const RowKey& key) {
-  if (stored_.log == nullptr) return stored_.counted->find_row(key, entry.row);
-  if (entry.until <= stored_.log->gone_until() || RowLog::row_of(entry.logged).mark != 0) return std::nullopt;
-  return entry.logged;
+void HotKeyIndex::remove_duplicates() {
+  std::ranges::sort(offered_, {}, &JoinMatch::place);
+  offered_.erase(std::ranges::unique(offered_, {}, &JoinMatch::place).begin(), offered_.end());
 }
 
-HotKeyIndex::Index& HotKeyIndex::make_index(const RowKey& key, std::span<const JoinMatch> all) {
-  VectorPtr values;
-  if (band_) {
-    std::vector<std::string_view> rows;
-    rows.reserve(all.size());
-    for (const JoinMatch& match : all) rows.push_back(match.row);
-    values = output_.unpack(side_, rows)[band_->columns[side_]];
+void HotKeyIndex::count_scan(const RowKey& key, std::span<const JoinMatch> all) {
+  if (scans_.size() > kMostScannedKeys) scans_.clear();
+  if (++scans_[key.hash] < kScansPerIndex) return;
+  scans_.erase(key.hash);
+  Index index(ranges_.alternatives.size());
+  for (std::size_t first = 0; first < all.size(); first += kMatchesPerStep) {
+    const std::span<const JoinMatch> part = all.subspan(first, std::min(kMatchesPerStep, all.size() - first));
+    std::vector<std::string_view> rows = mapped(part, &JoinMatch::row);
+    if (!evaluate(&JoinRanges::Alternative::stored, output_.unpack(side_, rows), rows.size())) return;
+    for (std::size_t row = 0; row < part.size(); ++row) edit(index, row, part[row], 1);
   }
-  Index& index = indexes_[std::string(key.bytes)];
-  for (std::size_t row = 0; row < all.size(); ++row) insert(index, values.get(), row, all[row]);
+  indexes_.emplace(key.bytes, std::move(index));
   credit_ += kRowsPerIndexed * all.size();
-  return index;
 }
 
-void HotKeyIndex::insert(Index& index, const Vector* values, std::size_t row, const JoinMatch& stored) {
-  if (values != nullptr && values->is_null(row)) return;
-  const Int128 value = values != nullptr ? values->integer(row) : 0;
-  if (band_ && !band_->holds_for(value)) index.follows_band = false;
-  if (stored_.log == nullptr) index.entries.insert({.value = value, .row = std::string(stored.row)});
-  else index.entries.insert({.value = value, .arrival = ++arrivals_, .logged = stored, .until = RowLog::row_of(stored).time});
+void HotKeyIndex::edit(Index& index, std::size_t row, const JoinMatch& place, Sign sign) {
+  const std::int64_t until = stored_.log() != nullptr ? stored_.log()->key_and_time_of(place).time : kLatestTime;
+  for (std::size_t i = 0; i < index.size(); ++i) {
+    const std::optional<JoinInterval> range = ranges_.alternatives[i].stored.of(row);
+    if (!range) continue;
+    const Entry entry{*range, place.bucket, until, place.number};
+    index[i].edit(
+        entry.key(), [&] { return entry; },
+        [&](Entry& found) {
+          found = entry;
+          return sign > 0;
+        });
+  }
 }
 
-void HotKeyIndex::added(const RowBatch& batch, std::uint32_t row, const RowKey& key, const JoinMatch& stored) {
+void HotKeyIndex::changed(std::uint32_t row, const RowKey& key, const JoinMatch& place) {
   if (indexes_.empty()) return;
-  if (--credit_ == 0) return clear();
-  const auto index = indexes_.find(key.bytes);
-  if (index != indexes_.end()) insert(index->second, band_ ? &batch.column(band_->columns[side_]) : nullptr, row, stored);
+  if (batch_->sign(row) > 0 && --credit_ == 0) return clear();
+  if (Index* const index = index_of(key)) edit(*index, row, place, batch_->sign(row));
 }
 
 void HotKeyIndex::clear() {

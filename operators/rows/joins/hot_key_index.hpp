@@ -1,78 +1,79 @@
-// Finds the matches on one side of a semi, anti or mark join whose condition goes beyond equal keys. Such a join emits few rows, so testing
-// every pair of a hot key would dominate its cost. This class keeps an index for each key with many rows, and reduces the pairs to test in
-// two ways:
+// Finds the candidate matches on one side of a join whose condition goes beyond equal keys. Testing every pair of a key with many rows would
+// dominate its cost, and a join without keys has only one such key. This class keeps an index for each of them:
 //
-//   - With a JoinBand, rows are sorted by its column, and only those within the band are candidates.
-//   - If both sides are append-only, a matched left row is no longer a candidate, and a new left row stops at its first match.
+//   - With JoinRanges, only the rows whose intervals overlap the probe's are candidates.
+//   - In a semi, anti or mark join of append-only sides, a matched left row is no longer a candidate, and a new left row stops at its first
+//     match.
 //
-// Indexes exist only in memory. They are built when a search meets a hot key, and discarded once enough rows have arrived to amortize
-// rebuilding them, which also frees the entries of removed rows. Not thread-safe.
+// Indexes exist only in memory, and only until the side spills to disk. One is built when its key has been scanned often enough to pay for
+// it. All are discarded once enough rows have arrived to amortize rebuilding them, which frees the entries of expired rows. Not thread-safe.
 #pragma once
 
 #include <map>
-#include <optional>
-#include <set>
-#include <string>
-#include <tuple>
 
-#include <weir/rows/counted_rows.hpp>
-#include <weir/rows/join_band.hpp>
 #include <weir/rows/join_output.hpp>
-#include <weir/rows/row_log.hpp>
+#include <weir/rows/join_ranges.hpp>
+#include <weir/rows/side_state.hpp>
+#include <weir/rows/summary_tree.hpp>
 
 namespace weir::rows {
 
 class HotKeyIndex {
  public:
-  /// The side's stored rows. Exactly one pointer is set, and it is borrowed.
-  struct Stored {
-    RowLog* log = nullptr;
-    CountedRows* counted = nullptr;
-  };
-
   /// Returns true if the class can save this join any work.
   static bool helps(const JoinSpec& spec);
-  /// `output` must outlive this object, which uses it to unpack and test rows.
-  HotKeyIndex(const JoinSpec& spec, std::uint32_t side, Stored stored, JoinOutput& output);
 
-  /// Appends the candidates that must be tested against a row of the other side's batch. The output must have begun that batch.
-  void find(const RowBatch& probes, std::uint32_t probe, const RowKey& key, JoinMatches& found);
-  /// Call it after a row of this side's batch has been stored.
-  void added(const RowBatch& batch, std::uint32_t row, const RowKey& key, const JoinMatch& stored);
+  /// Borrows the side's rows, and the output, with which it unpacks and tests rows.
+  HotKeyIndex(const JoinSpec& spec, std::uint32_t side, SideState& stored, JoinOutput& output);
+  void open(const OperatorContext& task);
+
+  /// Sets the batch, of either side, to whose rows the following calls refer. The output must begin it too.
+  void begin(const RowBatch& batch, std::uint32_t side);
+  /// Appends the candidates for a row of the other side.
+  void find(std::uint32_t probe, const RowKey& key, JoinMatches& found);
+  /// For an update, which is this probe and the next: appends for each the candidates that may match only one of them. Returns false,
+  /// and does nothing, if it cannot tell those from the others.
+  bool find_differences(std::uint32_t probe, const RowKey& key, JoinMatches& found);
+  /// Call it after a row of this side has been stored, or its last copy has been retracted.
+  void changed(std::uint32_t row, const RowKey& key, const JoinMatch& place);
   /// Call it after a restore.
   void clear();
 
  private:
-  /// A row of a log is referenced by its position, which is valid until its time has passed. A counted row is looked up by its bytes.
+  /// The slot of a counted row that has expired may hold another row, which is then an extra candidate.
   struct Entry {
-    Int128 value = 0;
-    std::uint64_t arrival = 0;
-    std::string row = {};
-    JoinMatch logged = {};
+    JoinInterval range;
+    RowBucket* bucket = nullptr;
     std::int64_t until = kLatestTime;
+    std::uint32_t number = 0;
 
-    bool operator<(const Entry& other) const { return std::tie(value, arrival, row) < std::tie(other.value, other.arrival, other.row); }
+    std::tuple<Int128, std::uint32_t, std::uintptr_t> key() const { return {range.low, number, reinterpret_cast<std::uintptr_t>(bucket)}; }
+    Int128 summary() const { return range.high; }
+    static Int128 combine(Int128 a, Int128 b) { return std::max(a, b); }
   };
-  struct Index {
-    std::set<Entry> entries;
-    bool follows_band = true;  // false if a value might overflow in the condition
-  };
+  using Tree = SummaryTree<Entry>;
+  using Index = std::vector<Tree>;  // by alternative
 
-  Index& make_index(const RowKey& key, std::span<const JoinMatch> all);
-  void insert(Index& index, const Vector* values, std::size_t row, const JoinMatch& stored);
-  std::optional<JoinMatch> match_of(const Entry& entry, const RowKey& key);
-  void search(Index& index, std::optional<Int128> value, const RowKey& key, std::uint32_t probe);
+  Index* index_of(const RowKey& key);
+  bool evaluate(RangeEnds JoinRanges::Alternative::* ends, const Vectors& columns, std::size_t size);
+  void count_scan(const RowKey& key, std::span<const JoinMatch> all);
+  void edit(Index& index, std::size_t row, const JoinMatch& place, Sign sign);
+  void search(Tree& tree, const JoinInterval& range, const RowKey& key, std::uint32_t probe);
+  void remove_duplicates();
 
   std::uint32_t side_;
-  Stored stored_;
+  SideState& stored_;
   JoinOutput& output_;
-  std::optional<JoinBand> band_;
+  JoinRanges ranges_;
   bool one_is_enough_;
-
+  bool drops_matched_;
+  bool is_disabled_ = false;
   std::map<std::string, Index, std::less<>> indexes_;  // by key
-  std::uint64_t arrivals_ = 0;
-  std::size_t credit_ = 0;  // how many more rows may arrive before the indexes are discarded
-  JoinMatches offered_;     // the candidates of one search
+  std::map<std::uint64_t, std::uint32_t> scans_;       // by the hash of a hot key without an index
+  std::size_t credit_ = 0;                             // how many more rows may arrive before the indexes are discarded
+  const RowBatch* batch_ = nullptr;
+  RangeEnds JoinRanges::Alternative::* unevaluated_ = nullptr;  // the ends that are still to be computed for the batch
+  JoinMatches offered_;                                         // the candidates of one probe
 };
 
 }  // namespace weir::rows

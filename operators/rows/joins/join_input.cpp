@@ -48,10 +48,23 @@ void JoinInput::pack_all() {
   if (!std::exchange(all_packed_, true)) packed_.assign(columns_, keys_.size());
 }
 
+bool JoinInput::begins_update(const RowBatch& batch, std::size_t row) const {
+  return batch.sign(row) < 0 && row + 1 < batch.size() && batch.sign(row + 1) > 0 && key(row).bytes == key(row + 1).bytes;
+}
+
 bool JoinInput::is_undone_by_next(const RowBatch& batch, std::size_t row) {
-  if (batch.sign(row) > 0 || row + 1 == batch.size() || batch.sign(row + 1) < 0 || key(row).bytes != key(row + 1).bytes) return false;
+  if (!begins_update(batch, row)) return false;
   pack_all();
   return packed_[row] == packed_[row + 1];
+}
+
+bool is_same_in_next_row(const RowBatch& batch, std::size_t row, const ColumnList& columns) {
+  return std::ranges::all_of(columns, [&](std::uint32_t column) {
+    std::array<std::string, 2> packed;
+    pack_value(batch.column(column), row, packed[0]);
+    pack_value(batch.column(column), row + 1, packed[1]);
+    return packed[0] == packed[1];
+  });
 }
 
 std::int64_t milliseconds_at(const Vector& times, std::size_t row) {

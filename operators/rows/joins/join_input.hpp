@@ -28,6 +28,8 @@ class JoinInput {
 
   /// Returns the stored columns of a row, packed. Valid until the next call.
   std::string_view packed(std::size_t row) { return all_packed_ ? packed_[row] : pack(row); }
+  /// Returns true if a row is a retraction and the next row is an insertion with the same key.
+  bool begins_update(const RowBatch& batch, std::size_t row) const;
   /// Returns true if a row is a retraction and the next row inserts it again, in all columns that the join reads.
   bool is_undone_by_next(const RowBatch& batch, std::size_t row);
 
@@ -47,6 +49,9 @@ class JoinInput {
   std::size_t packed_singly_ = 0;  // the number of rows packed one at a time
   std::string single_;
 };
+
+/// Returns true if a row and the next one have the same packed values in these columns.
+bool is_same_in_next_row(const RowBatch& batch, std::size_t row, const ColumnList& columns);
 
 /// Reads an entry of a timestamp column in whole milliseconds.
 std::int64_t milliseconds_at(const Vector& times, std::size_t row);

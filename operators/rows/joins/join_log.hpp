@@ -44,6 +44,13 @@ class JoinLog {
   /// Holds the matches from large keys; null with state in memory. The operator must clear it before its call returns.
   virtual ProbedRows* probed() = 0;
 
+  /// Until rows spill to disk, they keep their places.
+  virtual bool has_spilled() const = 0;
+  /// As in SideState. The time of the earlier match must be after gone_until().
+  virtual std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const = 0;
+  /// Only until rows spill.
+  virtual bool is_marked(const JoinMatch& match) const = 0;
+
   struct KeyAndTime {
     RowKey key;
     std::int64_t time = 0;

@@ -40,7 +40,7 @@ class JoinOutput {
     probes_.push_back(probe);
     stored_.push_back(stored);
     signs_.push_back(sign);
-    if (probes_.size() >= most_) flush();
+    if (probes_.size() >= most_ + (sign < 0 ? 1 : 0)) flush();  // an update stays in one batch
   }
   enum class Matched : std::uint8_t { No, Yes };
   /// Adds a left row of a semi, anti or mark join, if the join type emits it.

@@ -27,12 +27,14 @@ class LargeCountedKeys {
   LargeCountedKeys(OperatorState& state, const std::string& table);
 
   LargeKeys& keys() { return keys_; }
+  const LargeKeys& keys() const { return keys_; }
   ProbedRows& probed() { return probed_; }
 
   /// Adds a row that the key does not have, and makes the key large if it is not.
   void move_in(const RowKey& key, std::string_view row, const Counts& counts);
   /// As in CountedRows. `change.count` is the sign.
   bool change(Slot large, std::string_view row, const Counts& change);
+  bool contains(Slot large, std::string_view row) { return !keys_.find_row(place_of(large, row)).empty(); }
   Counts counts_of(const JoinMatch& match) const { return LargeKeys::struct_in<Counts>(probed_.row_of(match).bytes()); }
   void set_counts(const JoinMatch& match, const Counts& counts);
   /// Sweeps some keys. Returns when the next one is due.

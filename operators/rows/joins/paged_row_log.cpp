@@ -157,6 +157,13 @@ void PagedRowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, 
   if (large != kNoSlot && range.to > gone_until_) large_->find(large, {std::max(range.from, gone_until_ + 1), range.to}, probe, found);
 }
 
+/// A row keeps its slot until its time has passed.
+std::optional<JoinMatch> PagedRowLog::find_again(const RowKey& /*key*/, const JoinMatch& place) const {
+  return JoinMatch{PagedRow::of(table_->value(place.number)).row, nullptr, place.number};
+}
+
+bool PagedRowLog::is_marked(const JoinMatch& match) const { return table_->find(PagedKeys(table_->key(match.number)).mark()) != kNoSlot; }
+
 bool PagedRowLog::mark(const JoinMatch& match) {
   if (ProbedRows::is_source_of(match)) return large_->mark(match);
   return table_->find_or_add(PagedKeys(table_->key(match.number)).mark()).second;

@@ -11,60 +11,15 @@
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/row_log.hpp>
 #include <weir/rows/stored_deadlines.hpp>
+#include <weir/rows/update_matches.hpp>
 #include <weir/rows/withheld_rows.hpp>
 
 namespace weir::rows {
 namespace {
 
-/// The stored rows of one side: a JoinLog if neither they nor their matches are ever retracted, and CountedRows otherwise.
-class SideState {
- public:
-  void open(OperatorContext& context, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
-    const bool loses_matches = counts_matches(spec.type, side) && spec.sides[1 - side].type->has_signs();
-    const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
-    const std::string name = spec.state_of(side);
-    if (spec.sides[side].type->has_signs() || loses_matches || each_once) {
-      declare_counted_deadlines(context, name + ", counted", retention.time_to_live);
-      counted_.emplace(context.state(), name + ", counted");
-    } else if (retention.until && !retention.time_to_live) {
-      log_ = &JoinLog::declare(context.state(), name + ", until the watermark", {});
-    } else {
-      declare_log_deadlines(context, name, retention.time_to_live);
-      log_ = &JoinLog::declare(context.state(), name, {});
-    }
-    probed_ = log_ != nullptr ? log_->probed() : counted_->probed();
-  }
-  JoinLog* log() const { return log_; }
-  CountedRows& counted() { return *counted_; }
-  /// Null with state in memory.
-  ProbedRows* probed() const { return probed_; }
-  bool has_more_matches() const { return probed_ != nullptr && probed_->has_more(); }
-  bool ends_step() const { return probed_ != nullptr && probed_->ends_step(); }
-  void take_restored() {
-    if (counted_) counted_->take_restored();
-  }
-  HotKeyIndex::Stored stored() { return {dynamic_cast<RowLog*>(log_), counted_ ? &*counted_ : nullptr}; }
-
-  void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->fetch(keys); }
-
-  void prepare(std::span<const RowKey> keys) { log_ != nullptr ? log_->prepare(keys) : counted_->prepare(keys); }
-  void find(const RowKey& key, std::uint32_t probe, JoinMatches& found) {
-    log_ != nullptr ? log_->find(key, {}, probe, found) : counted_->find(key, probe, found);
-  }
-  std::int64_t count_of(const JoinMatch& match) const { return log_ != nullptr ? 1 : counted_->count_of(match); }
-  /// Returns how many matches the row had before. A log only tells whether it had any.
-  std::int64_t count_match(const JoinMatch& match, Sign sign) {
-    return log_ != nullptr ? (log_->mark(match) ? 0 : 1) : counted_->count_match(match, sign);
-  }
-
- private:
-  JoinLog* log_ = nullptr;
-  std::optional<CountedRows> counted_;
-  ProbedRows* probed_ = nullptr;
-};
-
 /// Each arriving row probes the other side's state, emits its results, and is then stored on its own side. Rows of a side whose unmatched
-/// rows matter carry a match count, whose transitions between 0 and 1 trigger the corrections.
+/// rows matter carry a match count, whose transitions between 0 and 1 trigger the corrections. An update that keeps its key
+/// updates the results of the rows that match before and after it, and does not pad them in between.
 class RegularJoin final : public ContextOperator, public CurrentRows {
  public:
   explicit RegularJoin(const RegularJoinSpec& spec)
@@ -72,15 +27,19 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
         retention_(spec.retention),
         at_end_(spec.at_end),
         inputs_{JoinInput(spec_, kLeftSide), JoinInput(spec_, kRightSide)},
-        output_(spec_) {}
+        output_(spec_) {
+    for (const std::uint32_t column : spec_.results) {
+      const std::uint32_t side = column < spec_.width(kLeftSide) ? kLeftSide : kRightSide;
+      if (column - spec_.first_column(side) < spec_.width(side)) in_results_[side].push_back(column - spec_.first_column(side));
+    }
+  }
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     output_.open(context);
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       kept_[side].open(context, spec_, side, retention_[side]);
-      const bool rows_stay = context.state().scope().disk == nullptr;
-      if (rows_stay && HotKeyIndex::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
+      if (HotKeyIndex::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side], output_).open(context);
       if (at_end_ && counts_matches(spec_.type, side) && spec_.type != JoinType::Semi)
         unmatched_[side].emplace(context.state(), spec_.state_of(side) + ", without a partner");
     }
@@ -103,6 +62,9 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     for (SideState& kept : kept_) kept.fetch(inputs_[side].keys());
     expire(context().now(), std::numeric_limits<std::size_t>::max());
     output_.begin(side, in.columns, in.size());
+    for (std::optional<HotKeyIndex>& hot : hot_) {
+      if (hot) hot->begin(in, side);
+    }
     ProbedRows* const probed = kept_[1 - side].probed();
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
@@ -111,18 +73,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
       if (kept_[side].log() == nullptr && makes_pairs(spec_.type)) kept_[side].counted().prepare_changes(inputs_[side], first, row);
       seen += matches_.size();
       output_.test(matches_);
-      std::span<const JoinMatch> rest = matches_;
-      for (const Probe& probe : probes_) {
-        std::int64_t match_count = join(in, side, probe.row, take_matches(rest, probe.row));
-        while (&probe == &probes_.back() && kept_[1 - side].has_more_matches() && !is_settled(side, match_count)) {
-          output_.flush();
-          probed->find_more(matches_);
-          seen += matches_.size();
-          output_.test(matches_);
-          match_count += join(in, side, probe.row, matches_);
-        }
-        conclude(in, side, probe, match_count);
-      }
+      seen += join_probes(in, side);
       if (kept_[1 - side].ends_step()) {
         output_.flush();
         probed->clear();
@@ -181,9 +132,15 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   }
 
  private:
+  enum class Update : std::uint8_t {
+    None,
+    Visible,
+    Silent,  // it changes no column of the results
+  };
   struct Probe {
     std::uint32_t row;
     bool found_key;
+    Update update = Update::None;  // the next probe has the new row
   };
 
   bool has_ttl() const { return retention_[kLeftSide].time_to_live || retention_[kRightSide].time_to_live; }
@@ -210,26 +167,107 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   std::size_t find_matches(const RowBatch& in, std::uint32_t side, std::size_t first) {
     JoinInput& input = inputs_[side];
     SideState& other = kept_[1 - side];
-    const bool only_first_counts = !makes_pairs(spec_.type) && side == kRightSide;
     const auto keys = input.keys_ahead(first);
     other.prepare(keys);
     probes_.clear();
     matches_.clear();
     auto row = static_cast<std::uint32_t>(first);
     for (; row < first + keys.size() && matches_.size() < kMatchesPerStep && !other.ends_step(); ++row) {
-      if (!in.signs.empty() && input.is_undone_by_next(in, row) && !has_ttl()) {
-        ++row;
+      if (in.signs.empty() || has_ttl() || !input.begins_update(in, row)) {
+        if (probes_other_side(in, side, row)) add_probe(side, row);
         continue;
       }
-      const std::size_t before = matches_.size();
-      if (!input.matches_nothing(row)) {
-        if (only_first_counts && !change_counted(in, side, row, 0)) continue;
-        if (hot_[1 - side]) hot_[1 - side]->find(in, row, input.key(row), matches_);
-        else other.find(input.key(row), row, matches_);
-      }
-      probes_.push_back({row, matches_.size() > before});
+      // A changelog that begins in the middle may update a row that it has never inserted, so shortcuts need the old row to be stored.
+      const bool is_undone = input.is_undone_by_next(in, row);
+      const bool keeps_results = is_undone || (!spec_.condition.is_true() && is_same_in_next_row(in, row, in_results_[side]));
+      const bool is_silent = keeps_results && (input.matches_nothing(row) || kept_[side].counted().contains(input, row));
+      if (keeps_results && !is_silent && row > first) break;  // this step may be about to store it
+      if ((is_undone && is_silent) || add_update(in, side, {row, false, is_silent ? Update::Silent : Update::Visible})) ++row;
     }
     return row;
+  }
+
+  /// A right row of a semi, anti or mark join is stored first, since only its first copy or the retraction of its last one has an effect.
+  bool probes_other_side(const RowBatch& in, std::uint32_t side, std::uint32_t row) {
+    return makes_pairs(spec_.type) || side == kLeftSide || inputs_[side].matches_nothing(row) || change_counted(in, side, row, 0);
+  }
+
+  void add_probe(std::uint32_t side, std::uint32_t row) {
+    const std::size_t before = matches_.size();
+    if (!inputs_[side].matches_nothing(row)) {
+      if (hot_[1 - side]) hot_[1 - side]->find(row, inputs_[side].key(row), matches_);
+      else kept_[1 - side].find(inputs_[side].key(row), row, matches_);
+    }
+    probes_.push_back({row, matches_.size() > before});
+  }
+
+  /// Returns false if it has taken only the retraction, because the matches of a large key come in pieces.
+  bool add_update(const RowBatch& in, std::uint32_t side, const Probe& update) {
+    const std::uint32_t row = update.row;
+    const SideState& other = kept_[1 - side];
+    const bool has_old = probes_other_side(in, side, row);
+    if (!makes_pairs(spec_.type) && (side == kLeftSide || other.has_spilled())) {
+      if (has_old) add_probe(side, row);
+      return false;
+    }
+    const bool has_new = probes_other_side(in, side, row + 1);
+    // A moved bound affects only the rows in between, unless its own matches are counted.
+    if (has_old && has_new && update.update == Update::Silent && hot_[1 - side] && !counts_matches(spec_.type, side) &&
+        hot_[1 - side]->find_differences(row, inputs_[side].key(row), matches_)) {
+      probes_.insert(probes_.end(), {update, {row + 1, false}});
+      return true;
+    }
+    if (has_old) add_probe(side, row);
+    if (other.ends_step()) return false;
+    if (has_new) add_probe(side, row + 1);
+    if (has_old && has_new && !other.has_more_matches()) probes_.end()[-2].update = update.update;
+    return true;
+  }
+
+  /// Emits the results of probes_, whose matches are tested. Returns the number of further candidates that it has read from disk.
+  std::size_t join_probes(const RowBatch& in, std::uint32_t side) {
+    std::size_t seen = 0;
+    std::span<const JoinMatch> rest = matches_;
+    for (auto probe = probes_.begin(); probe != probes_.end(); ++probe) {
+      const std::span<const JoinMatch> matches = take_matches(rest, probe->row);
+      if (probe->update != Update::None) {
+        update_.assign(matches, take_matches(rest, probe->row + 1));
+        join_update(in, side, *probe++);
+        continue;
+      }
+      std::int64_t match_count = join(in, side, probe->row, matches);
+      while (probe + 1 == probes_.end() && kept_[1 - side].has_more_matches() && !is_settled(side, match_count)) {
+        output_.flush();
+        kept_[1 - side].probed()->find_more(matches_);
+        seen += matches_.size();
+        output_.test(matches_);
+        match_count += join(in, side, probe->row, matches_);
+      }
+      conclude(in, side, *probe, match_count);
+    }
+    return seen;
+  }
+
+  /// Emits the results of an update, whose matches are in update_.
+  void join_update(const RowBatch& in, std::uint32_t side, const Probe& probe) {
+    const std::uint32_t row = probe.row;
+    SideState& other = kept_[1 - side];
+    std::int64_t kept_matches = 0;
+    const std::int64_t lost_matches = join(in, side, row, update_.lost());
+    for (const JoinMatch& match : makes_pairs(spec_.type) ? update_.kept() : std::span<const JoinMatch>()) {
+      kept_matches += other.count_of(match);
+      if (preserves(spec_.type, 1 - side) && other.counted().matches_of(match) == 0) {  // the old row was never inserted
+        pair(side, row, -1, {&match, 1});
+        pair(side, row + 1, 1, {&match, 1});
+        continue;
+      }
+      for (std::int64_t copies = probe.update == Update::Silent ? 0 : other.count_of(match); copies > 0; --copies) {
+        output_.add(row, match.row, -1);
+        output_.add(row + 1, match.row, 1);
+      }
+    }
+    conclude(in, side, {row, false}, lost_matches + kept_matches);
+    conclude(in, side, {row + 1, false}, kept_matches + join(in, side, row + 1, update_.gained()));
   }
 
   /// Emits the results for some of a probe's matches. Returns the number of those matches.
@@ -335,14 +373,14 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     if (until <= log->gone_until()) return;
     const JoinMatch kept = log->add(input.key(probe.row), until, input.packed(probe.row));
     if (match_count > 0) log->mark(kept);
-    if (hot_[side]) hot_[side]->added(in, probe.row, input.key(probe.row), kept);
+    if (hot_[side]) hot_[side]->changed(probe.row, input.key(probe.row), kept);
   }
 
   /// Returns true if it is the first copy of the row, or was the last.
   bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t match_count) {
     JoinInput& input = inputs_[side];
     const bool is_only = kept_[side].counted().change(input, row, {in.sign(row), match_count, expiry_time_[side]});
-    if (hot_[side] && is_only && in.sign(row) > 0) hot_[side]->added(in, row, input.key(row), {input.packed(row)});
+    if (hot_[side] && is_only) hot_[side]->changed(row, input.key(row), {{}, nullptr, kept_[side].counted().changed_slot()});
     return is_only;
   }
 
@@ -356,7 +394,9 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   std::array<std::optional<WithheldRows>, 2> unmatched_;                      // in batch mode: the rows that are unmatched so far
   std::array<std::int64_t, 2> expiry_time_ = {kEarliestTime, kEarliestTime};  // the expiry time of a row that arrives now
 
+  std::array<ColumnList, 2> in_results_;  // the columns of each side that the results have
   std::vector<Probe> probes_;
+  UpdateMatches update_;
   JoinMatches matches_;
 };
 

@@ -34,6 +34,9 @@ struct JoinMatch {
   RowBucket* bucket = nullptr;  // null for a row of a RowTable
   std::uint32_t number = 0;     // the row's index in the bucket, or its slot in the table
   std::uint32_t probe = 0;      // the index of the probe row in its batch
+
+  /// Identifies the stored row.
+  std::pair<std::uint32_t, std::uintptr_t> place() const { return {number, reinterpret_cast<std::uintptr_t>(bucket)}; }
 };
 using JoinMatches = std::vector<JoinMatch>;
 

@@ -1,0 +1,62 @@
+// The stored rows of one side of a regular join: a JoinLog if neither they nor their matches are ever retracted, and CountedRows otherwise.
+// Not thread-safe.
+#pragma once
+
+#include <weir/rows/counted_rows.hpp>
+#include <weir/rows/join_log.hpp>
+#include <weir/rows/regular_join.hpp>
+#include <weir/rows/stored_deadlines.hpp>
+
+namespace weir::rows {
+
+class SideState {
+ public:
+  void open(OperatorContext& context, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
+    const bool loses_matches = counts_matches(spec.type, side) && spec.sides[1 - side].type->has_signs();
+    const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
+    const std::string name = spec.state_of(side);
+    if (spec.sides[side].type->has_signs() || loses_matches || each_once) {
+      declare_counted_deadlines(context, name + ", counted", retention.time_to_live);
+      counted_.emplace(context.state(), name + ", counted");
+    } else if (retention.until && !retention.time_to_live) {
+      log_ = &JoinLog::declare(context.state(), name + ", until the watermark", {});
+    } else {
+      declare_log_deadlines(context, name, retention.time_to_live);
+      log_ = &JoinLog::declare(context.state(), name, {});
+    }
+    probed_ = log_ != nullptr ? log_->probed() : counted_->probed();
+  }
+  JoinLog* log() const { return log_; }
+  CountedRows& counted() { return *counted_; }
+  /// Null with state in memory.
+  ProbedRows* probed() const { return probed_; }
+  bool has_more_matches() const { return probed_ != nullptr && probed_->has_more(); }
+  bool ends_step() const { return probed_ != nullptr && probed_->ends_step(); }
+  void take_restored() {
+    if (counted_) counted_->take_restored();
+  }
+  bool has_spilled() const { return log_ != nullptr ? log_->has_spilled() : counted_->has_spilled(); }
+  /// Returns the row of this key that is now in the place of an earlier match. The rows must not have spilled.
+  std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const {
+    return log_ != nullptr ? log_->find_again(key, place) : counted_->find_again(key, place.number);
+  }
+
+  void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->fetch(keys); }
+
+  void prepare(std::span<const RowKey> keys) { log_ != nullptr ? log_->prepare(keys) : counted_->prepare(keys); }
+  void find(const RowKey& key, std::uint32_t probe, JoinMatches& found) {
+    log_ != nullptr ? log_->find(key, {}, probe, found) : counted_->find(key, probe, found);
+  }
+  std::int64_t count_of(const JoinMatch& match) const { return log_ != nullptr ? 1 : counted_->count_of(match); }
+  /// Returns how many matches the row had before. A log only tells whether it had any.
+  std::int64_t count_match(const JoinMatch& match, Sign sign) {
+    return log_ != nullptr ? (log_->mark(match) ? 0 : 1) : counted_->count_match(match, sign);
+  }
+
+ private:
+  JoinLog* log_ = nullptr;
+  std::optional<CountedRows> counted_;
+  ProbedRows* probed_ = nullptr;
+};
+
+}  // namespace weir::rows
