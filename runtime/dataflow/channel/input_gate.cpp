@@ -24,6 +24,11 @@ EventTime idle_branch_watermark(const Channels& channels, std::uint32_t group) {
   return greatest;
 }
 
+bool passes_collected(const Element& element) {
+  const auto* watermark = std::get_if<Watermark>(&element);
+  return is_batch(element) || (watermark != nullptr && watermark->time != EventTime::max());
+}
+
 }  // namespace
 
 InputGate::InputGate(std::vector<InputChannel> channels, Recorder recorder)
@@ -122,6 +127,17 @@ void InputGate::put_back(BatchPtr batch) {
   }
 }
 
+bool InputGate::awaits_release() const {
+  return std::ranges::any_of(channels_, [this](const Channel& channel) {
+    return !channel.queue.empty() && !blocked(channel) && !passes_collected(channel.queue.front());
+  });
+}
+
+void InputGate::release(std::uint32_t channel, BatchPtr batch) {
+  taken_ = {channel, true, true};
+  put_back(std::move(batch));
+}
+
 GateEvent InputGate::next(const Accepts& accepts) {
   if (auto event = report_due()) return std::move(*event);
   while (const auto index = choose(accepts)) {
@@ -145,6 +161,7 @@ bool InputGate::ready(const Channel& channel, const Accepts& accepts) const {
   if (channel.queue.empty() || blocked(channel)) return false;
   const Element& front = channel.queue.front();
   if (is_batch(front)) return !held_by_loop(channel) && accepts(channel.spec.input);
+  if (is_collecting_ && !passes_collected(front)) return false;
   // Dealt records may have come on any channel of their input, and must not become late.
   return dealt_left_ == 0 || std::holds_alternative<Barrier>(front) || !has_dealt(channel.spec.input);
 }

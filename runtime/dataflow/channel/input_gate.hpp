@@ -82,6 +82,18 @@ class InputGate {
   /// A part of the batch that was taken last goes back to the front of its channel.
   void put_back(BatchPtr batch);
 
+  /// Whether that batch was restored, or has been put back as a dealt one.
+  bool took_restored() const { return taken_.restored; }
+  bool has_dealt() const { return dealt_left_ > 0; }
+
+  /// The task keeps batches that it has taken. Until it releases them, only batches and watermarks before the end of time are taken.
+  void begin_collecting() { is_collecting_ = true; }
+  /// Whether another element waits for that.
+  bool awaits_release() const;
+  /// Returns such a batch to the front of a channel, as a dealt one.
+  void release(std::uint32_t channel, BatchPtr batch);
+  void end_collecting() { is_collecting_ = false; }
+
   /// Takes the next event. Batches of inputs that `accepts` refuses stay queued.
   GateEvent next(const Accepts& accepts);
 
@@ -171,6 +183,7 @@ class InputGate {
   std::uint32_t yields_ = 0;  // how often the channel whose turn it is has let one go first
   std::size_t open_ = 0;  // ordinary channels that have not ended
   std::size_t feedback_batches_ = 0;  // queued
+  bool is_collecting_ = false;
   bool has_feedback_ = false;
   bool ended_reported_ = false;
   bool more_due_ = false;  // not all is reported that follows from a channel's end, or from the last active one's silence

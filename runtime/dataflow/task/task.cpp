@@ -1,4 +1,3 @@
-#include <weir/dataflow/fragments.hpp>
 #include <weir/dataflow/task_context.hpp>
 
 #include <algorithm>
@@ -346,90 +345,6 @@ void Task::adapt_poll(std::int64_t spent_ns) {
   constexpr std::int64_t kLongest = 10'000'000;
   if (spent_ns > kLongest) poll_records_ = std::max<std::size_t>(1, poll_records_ / 2);
   else if (spent_ns < kLongest / 4) poll_records_ = std::min(std::size_t{options_.credit.batch_records}, poll_records_ * 2);
-}
-
-bool Task::step_gate() {
-  if (transactions_ && transactions_->held_barrier()) return step_held_barrier();
-  if (awaited_ && switch_awaits_calls()) return false;
-  GateEvent event = gate_.next([this](std::uint32_t input) { return nodes_[0].op->accepts(input); });
-  if (event.kind == GateEvent::Kind::None) return false;
-  switch (event.kind) {
-    case GateEvent::Kind::Batch: consume(std::move(event)); break;
-    case GateEvent::Kind::Watermark:
-      watermark_read_ns_ = event.read_ns;
-      listing_ = gate_.listing();
-      idle_listing_ = {};
-      on_watermark_event(event.time);
-      break;
-    case GateEvent::Kind::Idle:
-      idle_listing_ = gate_.idle_listing();
-      idle_reached(0);
-      break;
-    case GateEvent::Kind::Barrier:
-      if (transactions_) transactions_->hold_barrier(event.barrier);
-      else snapshot(event.barrier);
-      break;
-    case GateEvent::Kind::InputEnded: on_input_end(event.input, event.time); break;
-    case GateEvent::Kind::Probe: on_probe(event.probe); break;
-    case GateEvent::Kind::Ended: on_ended(); break;
-    case GateEvent::Kind::None: break;
-  }
-  return true;
-}
-
-/// Returns the channels of the fragments, or nothing if the batch stays as it is.
-std::vector<std::uint32_t> Task::merge_fragments(GateEvent& event) {
-  constexpr std::uint32_t kLeastChannels = 4;  // fewer senders fill their batches themselves
-  const TaskInput& input = input_specs_[event.channel];
-  if (input.edge_channels < kLeastChannels || event.batch->size() >= kFragmentRecords || options_.isolating || loop_) return {};
-  if (input.channel.kind != InputChannel::Kind::Ordinary || !input.channel.dealable) return {};
-  const std::uint32_t first = event.channel - input.edge_position;
-  return gate_.merge_fragments(event, {first, first + input.edge_channels},
-                               std::min<std::size_t>(pace_.left(0), options_.credit.batch_records));
-}
-
-void Task::consume(GateEvent event) {
-  const std::vector<std::uint32_t> merged = merge_fragments(event);
-  const std::uint64_t records_before = metrics_.records_in;
-  metrics_.records_in += event.batch->size();
-  consuming_ = event.channel;
-  if (event.batch->size() > pace_.left(0)) {
-    std::vector<BatchPtr> parts = in_growing_parts(std::move(event.batch), pace_.left(0));
-    for (; parts.size() > 1; parts.pop_back()) put_back(std::move(parts.back()));
-    event.batch = std::move(parts.front());
-  }
-  if (input_specs_[event.channel].channel.kind != InputChannel::Kind::Table) was_finished_ = false;
-  ++metrics_.batches_in;
-  origin_ = event.batch->origin;
-  if (input_specs_[event.channel].channel.kind == InputChannel::Kind::Feedback) loop_->on_batch();
-  if (meter_) meter_->input(event.channel).see(*event.batch);
-  process(0, std::move(event.batch), event.input);
-  if (meter_) meter_->input(event.channel).count(metrics_.records_in - records_before);
-  const std::uint64_t bytes = meter_ ? (metrics_.records_in - records_before) * meter_->input(event.channel).record_bytes() : 0;
-  step_bytes_ += bytes;
-  consuming_.reset();
-  lap();
-  const std::int64_t spent = time_or_bytes(lap_ns_ - std::exchange(last_consumed_ns_, lap_ns_), bytes);
-  if (merged.empty()) grant_credit(event.channel, metrics_.records_in - records_before, spent);
-  for (const std::uint32_t channel : merged) grant_credit(channel, metrics_.records_in - records_before, spent);
-}
-
-void Task::grant_credit(std::uint32_t channel, std::size_t records, std::int64_t spent_ns) {
-  if (uncredited_[channel] > 0) {
-    --uncredited_[channel];
-    return;
-  }
-  Grant grant = windows_[channel].consumed(records, spent_ns, pace_.turn_size());
-  if (grant.credits == 0) return;
-  if (options_.isolating) grant.batch_records = 1;
-  environment_.grant(channel, grant);
-}
-
-/// Of the batch that is being consumed. Credit is granted for its last part.
-void Task::put_back(BatchPtr batch) {
-  metrics_.records_in -= batch->size();
-  ++uncredited_[*consuming_];
-  gate_.put_back(std::move(batch));
 }
 
 bool Task::blocked() const {

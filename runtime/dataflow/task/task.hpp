@@ -50,6 +50,7 @@
 namespace weir {
 
 class LateRecords;
+class MiniBatches;
 class TaskMeter;
 class TaskTransactions;
 struct TimeState;
@@ -245,6 +246,9 @@ class Task {
   void on_probe(const Probe& probe);
   bool send_probe();
   void consume(GateEvent event);
+  bool collect(GateEvent& event);
+  bool step_mini_batches();
+  void release_mini_batches();
   std::vector<std::uint32_t> merge_fragments(GateEvent& event);
   void grant_credit(std::uint32_t channel, std::size_t records, std::int64_t spent_ns);
   void enter(std::uint32_t node);
@@ -306,6 +310,7 @@ class Task {
   std::shared_ptr<const bool> memory_claim_;  // see MemoryLimit
   std::uint64_t step_bytes_ = 0;              // that this step has taken and sent, as far as they are known
   InputGate gate_{{}, nullptr};
+  std::unique_ptr<MiniBatches> mini_batches_;  // null unless the head asks for them
   std::vector<CreditWindow> windows_;
   std::vector<std::uint32_t> uncredited_;  // batches at the front of each channel that were restored, or are parts of one
   std::vector<std::unique_ptr<OutputEdge>> edges_;

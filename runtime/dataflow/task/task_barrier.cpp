@@ -78,6 +78,7 @@ void Task::overtake_if_due() {
     return;
   }
   if (gate_.all_ended()) return act_on_trigger();
+  release_mini_batches();
   if (trigger_) gate_.expect(*trigger_);
   const auto waiting = gate_.waiting();
   if (waiting && may_overtake(*waiting) && passes_postponed(*waiting) && !switch_awaits_calls()) {

@@ -7,6 +7,7 @@
 
 #include <weir/dataflow/late_records.hpp>
 #include <weir/dataflow/memory_limit.hpp>
+#include <weir/dataflow/mini_batches.hpp>
 #include <weir/dataflow/operator_timer.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/running_task.hpp>
@@ -17,7 +18,7 @@
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext, public RunningTask {
+class Task::Context final : public OperatorContext, public RunningTask, public MiniBatchService {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
       : timer_(task.environment_), task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
@@ -80,6 +81,11 @@ class Task::Context final : public OperatorContext, public RunningTask {
 
   JobServices& job() const override { return task_.environment_; }
   bool request_checkpoint() override { return checkpointed() && task_.environment_.request_checkpoint(); }
+  void collect(MiniBatchInput input) override {
+    if (node_ != 0) return;
+    if (!task_.mini_batches_) task_.mini_batches_ = std::make_unique<MiniBatches>(task_.options_.credit.in_flight);
+    task_.mini_batches_->declare(std::move(input));
+  }
   void declare_commits(SinkCommits commits) override { commits_ = commits; }
   void note_change() override { task_.raise_demand(CheckpointDemand::Level::Changed); }
   bool awaits_aligned_barrier() const override {

@@ -110,7 +110,7 @@ CheckpointId Task::last_flushed() const { return options_.flushes ? transactions
 
 /// The watermark of an operator further down the chain is the head's, or of its own making and in its state.
 TaskMeta Task::meta() const {
-  const bool held = loop_ && loop_->holds_end_of_time();
+  const bool held = (loop_ && loop_->holds_end_of_time()) || (mini_batches_ && mini_batches_->delayed_watermark);
   return {held ? contexts_.front()->watermark() : gate_.watermark(), finished_};
 }
 

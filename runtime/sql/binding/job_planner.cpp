@@ -73,6 +73,15 @@ EstimatedRows estimated_rows(const Relations& sinks, Estimator& estimator) {
   return rows;
 }
 
+/// As in Flink, the limits count only if mini-batches are enabled explicitly. Batch mode has no intermediate results to save.
+MiniBatchSettings mini_batch_settings(const ScriptSettings& settings) {
+  constexpr std::size_t kDefaultRows = 1 << 16;
+  MiniBatchSettings made{.is_enabled = settings.mini_batch.value_or(true) && !settings.batch};
+  if (settings.mini_batch && settings.mini_batch_latency)
+    made.limits = {*settings.mini_batch_latency, settings.mini_batch_rows.value_or(kDefaultRows)};
+  return made;
+}
+
 }  // namespace
 
 struct JobPlanner::Parts {
@@ -81,7 +90,8 @@ struct JobPlanner::Parts {
   std::vector<Notice> notices = {};
   std::set<std::string> reported = {};
   StateNames state_names = {};
-  bool sets_parallelism = false;  // otherwise Flink would run a single task
+  MiniBatchSettings mini_batches = {};  // those of the last statement
+  bool sets_parallelism = false;        // otherwise Flink would run a single task
   bool reorders_joins = true;
   WholeTransactions whole_transactions = WholeTransactions::Auto;
   std::vector<PlannedMirror> mirrors = {};
@@ -102,6 +112,7 @@ struct JobPlanner::Parts {
     for (const auto& [key, value] : settings.given) {
       if (key.starts_with(premises::kNameSetting)) state_names[key.substr(premises::kNameSetting.size())] = value;
     }
+    mini_batches = mini_batch_settings(settings);
     sets_parallelism = sets_parallelism || settings.parallelism.has_value();
     set_whole_transactions(settings);
     const auto reorder = settings.given.find("table.optimizer.join-reorder-enabled");
@@ -214,6 +225,7 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     builder.set_stored_states(std::move(basis.stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
+    builder.set_mini_batches(parts_->mini_batches);
     builder.set_missing_snapshots(find_missing_snapshots(plan.sinks));
     for (const auto& [scan, reason] : builder.missing_snapshots()) parts_->notices.push_back({scan->location(), reason});
     if (!parts_->sets_parallelism) builder.keep_in_one_task(single_task_relations(plan.sinks));

@@ -4,6 +4,7 @@
 
 #include <weir/rows/bounded_lookup.hpp>
 #include <weir/rows/calls.hpp>
+#include <weir/rows/consolidation.hpp>
 #include <weir/rows/hash_join.hpp>
 #include <weir/rows/temporal_join.hpp>
 #include <weir/rows/timed_join.hpp>
@@ -131,6 +132,21 @@ OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpe
   if (plan.strategy == JoinPlan::Strategy::Window)
     return rows::window_join({spec, times, left_time.window->shape.local ? join.clause.zone : rows::TimeZone()});
   return rows::interval_join({spec, left_time.time == TimeKind::Event ? std::optional(times) : std::nullopt, plan.lower_ms, plan.upper_ms});
+}
+
+/// With a time to live, even changes that cancel keep rows alive.
+std::vector<MiniBatchInput> consolidated_sides(const JoinToBuild& join, const std::array<BuiltSide, 2>& sides) {
+  std::vector<MiniBatchInput> inputs;
+  const bool has_ttl = join.plan.retention[kLeftSide].time_to_live || join.plan.retention[kRightSide].time_to_live;
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (join.plan.strategy != JoinPlan::Strategy::Regular || has_ttl || !sides[side].stream.type->has_signs()) continue;
+    if (side == kRightSide && join.clause.single_match && !join.plan.rest.empty()) continue;  // two rows might match for a moment
+    ColumnList key = sides[side].key.key;
+    for (const ColumnList& unique : surviving_keys(join.clause.side(side).properties().unique_keys, sides[side].mapping))
+      key.insert(key.end(), unique.begin(), unique.end());
+    inputs.push_back(rows::consolidated_input(side, as_set(std::move(key))));
+  }
+  return inputs;
 }
 
 OperatorFactory operator_of_hash_join(const HashJoinLinks& links, const JoinToBuild& join, const rows::JoinSpec& spec,
@@ -278,7 +294,7 @@ RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
   } else {
     for (const BuiltSide& side : sides) made.inputs.push_back(partitioned_by(side.stream, side.key.partitioned_by));
     made.make = join.plan.is_hash_join ? operator_of_hash_join(builder.links(), join, spec, sides[clause.build_side])
-                                       : operator_of_streams(join, spec, sides);
+                                       : builder.mini_batched(operator_of_streams(join, spec, sides), consolidated_sides(join, sides));
     made.partitioned_by = partitioning_of_results(spec);
   }
   return builder.add(std::move(made));

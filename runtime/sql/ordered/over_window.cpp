@@ -247,7 +247,8 @@ RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep&
       }
     }
   }
-  return step.add(builder, "sorted " + text_of_window(), rows::over_sorted(std::move(spec), spec_.partitions.order));
+  return step.add(builder, "sorted " + text_of_window(),
+                  builder.mini_batched(rows::over_sorted(std::move(spec), spec_.partitions.order), {MiniBatchInput()}));
 }
 
 std::vector<rows::OverCall> OverWindow::calls() const { return mapped(spec_.calls, &Call::call); }

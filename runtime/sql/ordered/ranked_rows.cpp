@@ -80,9 +80,7 @@ std::optional<std::uint32_t> window_end_among(const Relation& input, const Colum
 }  // namespace
 
 RankSettings RankSettings::of(const ScriptSettings& settings, const rows::Session& session) {
-  const auto mini_batch = settings.given.find("table.exec.mini-batch.enabled");
-  return {settings.state_ttl, session.zone, settings.batch,
-          mini_batch != settings.given.end() && equal_but_for_case(mini_batch->second, "true")};
+  return {settings.state_ttl, session.zone, settings.batch, settings.mini_batch.value_or(false)};
 }
 
 std::string RankSettings::identity() const {

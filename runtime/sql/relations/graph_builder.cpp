@@ -7,6 +7,7 @@
 #include <weir/graph/shared_source.hpp>
 #include <weir/operators/version_funnel.hpp>
 #include <weir/rows/calc_operator.hpp>
+#include <weir/rows/consolidation.hpp>
 #include <weir/rows/row_keys.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/limit_links.hpp>
@@ -130,6 +131,12 @@ RowStream GraphBuilder::add_calc(const RowStream& input, const Expression& condi
               .inputs = {forwarded(input)},
               .type = std::move(type),
               .partitioned_by = surviving_keys(input.partitioned_by, inverse_mapping(sources, input.type->fields().size()))});
+}
+
+OperatorFactory GraphBuilder::mini_batched(OperatorFactory make, std::vector<MiniBatchInput> inputs) const {
+  if (!mini_batches_.is_enabled || inputs.empty()) return make;
+  for (MiniBatchInput& input : inputs) input.limits = mini_batches_.limits;
+  return rows::with_mini_batches(std::move(make), std::move(inputs));
 }
 
 RowStream GraphBuilder::dead_letters_of(const RowStream& sink) {

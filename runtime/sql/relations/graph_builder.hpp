@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/mini_batch.hpp>
 #include <weir/graph/job_graph.hpp>
 #include <weir/sql/missing_snapshots.hpp>
 #include <weir/sql/relation.hpp>
@@ -74,6 +75,12 @@ struct NewOperator {
   bool inserted = false;     // see GraphNode
 };
 
+/// table.exec.mini-batch.*
+struct MiniBatchSettings {
+  bool is_enabled = true;
+  std::optional<MiniBatchLimits> limits = {};
+};
+
 class GraphBuilder {
  public:
   /// Borrows its arguments.
@@ -116,6 +123,10 @@ class GraphBuilder {
   /// Records that the watermarks of several tables are combined in the job. Call it before building.
   void set_watermarks_meet() { watermarks_meet_ = true; }
   bool watermarks_meet() const { return watermarks_meet_; }
+  void set_mini_batches(const MiniBatchSettings& settings) { mini_batches_ = settings; }
+  const MiniBatchSettings& mini_batches() const { return mini_batches_; }
+  /// Returns the operator with mini-batches on these inputs, as far as the settings allow.
+  OperatorFactory mini_batched(OperatorFactory make, std::vector<MiniBatchInput> inputs) const;
   void set_missing_snapshots(MissingSnapshots scans) { missing_snapshots_ = std::move(scans); }
   const MissingSnapshots& missing_snapshots() const { return missing_snapshots_; }
   /// Sets the relations whose keyed operators must run in a single task. Call it before building.
@@ -154,6 +165,7 @@ class GraphBuilder {
   std::vector<NodeId> funnels_;
   const Relation* building_ = nullptr;
   MissingSnapshots missing_snapshots_;
+  MiniBatchSettings mini_batches_;
   bool watermarks_meet_ = false;
 };
 

@@ -64,6 +64,20 @@ void set_retained_checkpoints(ScriptSettings& settings, const SettingValue& valu
   settings.retained_checkpoints = number == 0U ? std::nullopt : number;
 }
 
+/// Older versions of Flink mark it as unset with '-1 ms'.
+void set_mini_batch_latency(ScriptSettings& settings, const SettingValue& value) try {
+  settings.mini_batch_latency = value.duration();
+} catch (const rows::TableError&) {
+  settings.mini_batch_latency.reset();
+}
+
+/// Flink's default is -1.
+void set_mini_batch_size(ScriptSettings& settings, const SettingValue& value) {
+  constexpr std::size_t kMostRows = 1 << 20;  // they are held in memory
+  const std::size_t rows = parse_whole<std::size_t>(value.text()).value_or(0);
+  settings.mini_batch_rows = rows == 0 ? std::nullopt : std::optional(std::min(rows, kMostRows));
+}
+
 void set_publish_after(ScriptSettings& settings, const SettingValue& value) {
   settings.publish_after = value.choice({"checkpoint", "upload"}) == 0 ? PublishAfter::Checkpoint : PublishAfter::Upload;
 }
@@ -86,6 +100,9 @@ constexpr auto kSettings = std::to_array<Setting>({
     {"table.exec.emit.late-fire.enabled", [](S&, const V& v) { v.flag(); }},
     {"table.exec.emit.late-fire.delay", [](S&, const V& v) { v.duration(); }},
     {"table.exec.emit.allow-lateness", [](S&, const V& v) { v.duration(); }},
+    {"table.exec.mini-batch.enabled", [](S& s, const V& v) { s.mini_batch = equal_but_for_case(v.text(), "true"); }},
+    {"table.exec.mini-batch.allow-latency", set_mini_batch_latency},
+    {"table.exec.mini-batch.size", set_mini_batch_size},
     {"table.exec.sink.not-null-enforcer", [](S& s, const V& v) { s.drop_nulls = v.choice({"ERROR", "DROP"}) == 1; }},
     {"table.exec.sink.type-length-enforcer", [](S& s, const V& v) { s.trim_and_pad = v.choice({"IGNORE", "TRIM_PAD"}) == 1; }},
     {"table.exec.resource.default-parallelism", set_parallelism},

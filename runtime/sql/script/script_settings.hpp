@@ -42,6 +42,10 @@ struct ScriptSettings {
   bool no_late_rows = false;                      // late-rows: 'possible' or 'none', a promise about all sources
   bool dml_sync = false;                          // table.dml-sync
 
+  std::optional<bool> mini_batch = {};                  // table.exec.mini-batch.enabled
+  std::optional<Milliseconds> mini_batch_latency = {};  // table.exec.mini-batch.allow-latency
+  std::optional<std::size_t> mini_batch_rows = {};      // table.exec.mini-batch.size
+
   std::string job_name = {};                               // pipeline.name
   std::optional<std::uint32_t> parallelism = {};           // parallelism.default
   std::optional<Milliseconds> checkpoint_interval = {};    // execution.checkpointing.interval
