@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <numeric>
 #include <utility>
 
 #include <weir/base/mapped.hpp>
@@ -43,6 +44,11 @@ class OverSorted final : public PartitionedOperator {
         sorted_(order) {
     if (frame_.unit == OverFrame::Unit::Range && (frame_.from.value_or(0) != 0 || frame_.to.value_or(0) != 0))
       measured_ = order.columns.at(0);
+    const bool are_peers = frame_.unit == OverFrame::Unit::Range && order.columns.empty();
+    has_one_result_ = aggregates_.size() == calls_.size() && !frame_.from && (!frame_.to || are_peers);
+    only_counts_rows_ = !limit_ && std::ranges::all_of(calls_, [](const OverCall& call) {
+      return call.kind == OverCall::Kind::RowNumber || call.kind == OverCall::Kind::Rank;
+    });
     const Fields& output = partitioning().output->fields();
     result_fields_.assign(output.end() - static_cast<std::ptrdiff_t>(calls_.size()), output.end());
   }
@@ -79,7 +85,10 @@ class OverSorted final : public PartitionedOperator {
     std::size_t row = 0;
     do {
       for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
-      correct(at_end_ ? std::vector<RowRange>() : affected_ranges());
+      const std::vector<RowRange> ranges = at_end_ ? std::vector<RowRange>() : affected_ranges();
+      recompute(ranges);
+      if (has_one_result_) recompute(with_outdated_result(ranges));
+      end_step();
     } while (row < in.size() && !context().output_full());
     end_batch();
     if (row < in.size()) context().postpone(std::move(batch), row, input);
@@ -97,7 +106,8 @@ class OverSorted final : public PartitionedOperator {
       rows += all.size();
       bytes += all.empty() ? 0 : all.size() * sorted_.row(all.at(0)).size();
     }
-    correct(whole);
+    recompute(whole);
+    end_step();
     for (const RowRange& range : whole) prefixes_.erase(range.partition);
     return waiting_.earliest() ? Progress::More : Progress::Done;
   }
@@ -138,6 +148,7 @@ class OverSorted final : public PartitionedOperator {
       if (!sorted_.note(taken).empty()) out_.add(-1, sorted_.row_and_note(taken));
       changed_.emplace_back(partition, taken);
     }
+    signs_.resize(changed_.size(), in.sign(row));
     if (in.sign(row) < 0 && partitioning().time_to_live) sorted_.note_write(partition, now);
     written(partition, now);
   }
@@ -148,15 +159,19 @@ class OverSorted final : public PartitionedOperator {
     if (std::exchange(step_of_[partition], step_) != step_ && !changed_.empty()) reachable_ += sorted_.rows(partition).size();
   }
 
-  void correct(std::vector<RowRange> row_ranges) {
+  void recompute(std::vector<RowRange> row_ranges) {
     for (std::size_t first = 0, end = 0; first < row_ranges.size(); first = end) {
       for (; end < row_ranges.size() && loaded_.size() < kRowsAtOnce; ++end) load(row_ranges[end]);
       compute(std::span(row_ranges).subspan(first, end - first));
       loaded_.clear();
     }
+  }
+
+  void end_step() {
     out_.flush();
     sorted_.release();
     changed_.clear();
+    signs_.clear();
     ++step_;
     reachable_ = 0;
   }
@@ -166,9 +181,11 @@ class OverSorted final : public PartitionedOperator {
     std::vector<RowRange> reached;
     reached.reserve(changed_.size());
     for (const auto& [partition, row] : changed_) {
-      reached.push_back({partition, OverFrames(sorted_, partition, frame_).affected_by(row, calls_)});
+      reached.push_back(
+          {partition, has_one_result_ ? rows_from(partition, row) : OverFrames(sorted_, partition, frame_).affected_by(row, calls_)});
       if (!frame_.from && !aggregates_.empty()) drop_prefixes_beyond(partition, sorted_.position_of(partition, row));
     }
+    if (only_counts_rows_) end_where_ranks_agree(reached);
     std::sort(reached.begin(), reached.end(), [](const RowRange& a, const RowRange& b) {
       return std::pair(a.partition, a.computed.first) < std::pair(b.partition, b.computed.first);
     });
@@ -184,7 +201,45 @@ class OverSorted final : public PartitionedOperator {
     return merged;
   }
 
-  /// With a rank function, a partition has one range, which extends to its last row. This cuts it at the rank limit. It also extends it
+  /// Returns the positions from a changed row on, and at least that of the last row.
+  Positions rows_from(Slot partition, Slot row) const {
+    const std::size_t size = sorted_.rows(partition).size();
+    return {std::min(sorted_.position_of(partition, row), std::max<std::size_t>(size, 1) - 1), size};
+  }
+
+  /// If all rows of a partition have one result, the rows before a computed range are affected only if that has changed.
+  std::vector<RowRange> with_outdated_result(const std::vector<RowRange>& computed) const {
+    std::vector<RowRange> outdated;
+    for (const RowRange& range : computed) {
+      const SlotSequence& rows = sorted_.rows(range.partition);
+      if (sorted_.note(rows.at(0)) != sorted_.note(rows.at(range.computed.first)))
+        outdated.push_back({range.partition, {0, range.computed.first}});
+    }
+    return outdated;
+  }
+
+  /// A row keeps its rank if as many rows were inserted before it as were removed. `reached` has the range of each entry of changed_.
+  void end_where_ranks_agree(std::vector<RowRange>& reached) const {
+    RowNumbers order(reached.size());
+    std::iota(order.begin(), order.end(), 0);
+    std::ranges::sort(order, {}, [&](std::uint32_t i) { return std::pair(reached[i].partition, reached[i].computed.first); });
+    std::int64_t balance = 0;
+    for (auto at = order.begin(); at != order.end(); ++at) {
+      const auto [partition, row] = changed_[*at];
+      auto& [first, end] = reached[*at].computed;
+      const bool is_last = at + 1 == order.end() || changed_[at[1]].first != partition;
+      const SlotSequence& rows = sorted_.rows(partition);
+      balance += signs_[*at];
+      // The last row has no result yet if it is new, or if the query had a rank limit before it was edited.
+      if (!is_last || (balance == 0 && !rows.empty() && !sorted_.note(rows.at(rows.size() - 1)).empty())) {
+        const std::size_t peers_end = OverFrames(sorted_, partition, frame_).peers_of(first, row).end;
+        end = std::max(peers_end, balance == 0 ? first : reached[at[1]].computed.first);
+      }
+      if (is_last) balance = 0;
+    }
+  }
+
+  /// With a rank limit, a partition has one range, which extends to its last row. This cuts it at the limit. It also extends it
   /// back over rows without results, which exist if the limit was lower before the query was edited.
   void fit_to_ranks(std::vector<RowRange>& row_ranges) {
     if (limit_) std::ranges::sort(changed_);
@@ -196,7 +251,9 @@ class OverSorted final : public PartitionedOperator {
         retract_from(range.partition, end);
         first = std::min(first, end);
       }
-      while (first > 0 && sorted_.note(rows.at(first - 1)).empty()) --first;
+      const RowRange* const before = &range == row_ranges.data() ? nullptr : &range - 1;
+      const std::size_t least = before != nullptr && before->partition == range.partition ? before->computed.end : 0;
+      while (first > least && sorted_.note(rows.at(first - 1)).empty()) --first;
     }
     std::erase_if(row_ranges, [](const RowRange& range) { return range.computed.first == range.computed.end; });
   }
@@ -380,6 +437,8 @@ class OverSorted final : public PartitionedOperator {
   std::vector<AggregateCall> aggregates_;
   Accumulators functions_;
   bool small_sums_;
+  bool has_one_result_ = false;    // the frame of each row is its whole partition
+  bool only_counts_rows_ = false;  // all calls are ROW_NUMBER or RANK, without a limit
   Accumulator sliding_;
   FrameMagnitudes magnitudes_;                    // of the rows in sliding_
   std::map<Slot, std::vector<Prefix>> prefixes_;  // by partition, ascending; in memory only
@@ -388,6 +447,7 @@ class OverSorted final : public PartitionedOperator {
   PackedEmitter out_;
   RowKeys keys_;
   std::vector<std::pair<Slot, Slot>> changed_;  // pairs of a partition and a row that was inserted or removed
+  std::vector<Sign> signs_;                     // of each of these
   std::uint32_t step_ = 1;
   std::vector<std::uint32_t> step_of_;  // by partition: the last step that changed it
   std::size_t reachable_ = 0;           // the total rows of the partitions that this step has changed
