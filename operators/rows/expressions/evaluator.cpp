@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cstring>
 #include <numeric>
+#include <unordered_map>
 #include <utility>
 
 #include <weir/rows/evaluation_plan.hpp>
 #include <weir/rows/function.hpp>
 #include <weir/rows/hosted_kernel.hpp>
+#include <weir/rows/sharing_kernel.hpp>
 #include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
@@ -64,8 +66,14 @@ class Evaluator::Program {
   explicit Program(EvaluationPlan plan)
       : plan_(std::move(plan)), slots_(plan_.constants), outside_(plan_.guards.size()), repeated_(plan_.outputs.size()) {
     kernels_.reserve(plan_.steps.size());
-    for (const Step& step : plan_.steps)
+    std::unordered_map<Expression, SharingKernel*, Expression::Hash> by_argument;
+    for (const Step& step : plan_.steps) {
       kernels_.push_back(step.kind == Step::Kind::Call ? step.call.function().kernel(step.call) : nullptr);
+      auto* const sharing = dynamic_cast<SharingKernel*>(kernels_.back().get());
+      if (sharing == nullptr) continue;
+      if (const auto [first, is_new] = by_argument.try_emplace(step.call.argument(0), sharing); !is_new)
+        sharing->share_with(*first->second);
+    }
   }
 
   void open(const OperatorContext& task) {

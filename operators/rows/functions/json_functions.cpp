@@ -10,7 +10,9 @@
 #include <weir/rows/function_families.hpp>
 #include <weir/rows/json_path.hpp>
 #include <weir/rows/json_writer.hpp>
+#include <weir/rows/parsed_column.hpp>
 #include <weir/rows/prepared.hpp>
+#include <weir/rows/sharing_kernel.hpp>
 #include <weir/rows/value_text.hpp>
 
 namespace weir::rows {
@@ -35,15 +37,22 @@ Vector is_json(const Operands& in) {
 }
 
 /// The base of functions that take (json, path, ...). They return NULL if either is NULL, and distinguish an empty result from an error.
-class PathKernel : public Kernel {
+class PathKernel : public SharingKernel {
  public:
   explicit PathKernel(const Expression& call) : paths_(call, 1) {}
+
+  void share_with(SharingKernel& earlier) final {
+    auto* const other = dynamic_cast<PathKernel*>(&earlier);
+    if (other == nullptr) return;
+    if (!other->shared_) other->shared_ = std::make_shared<ParsedColumn>();
+    shared_ = other->shared_;
+  }
 
   Vector run(const Operands& in) final {
     return built_by_row(in, [&](Vector& out, std::size_t row) {
       if (in[0].is_null(row) || in[1].is_null(row)) return out.push_null();
       JsonPath& path = paths_[in.entries<Text>(1)[row]];
-      const Json* const root = document_.parse(in.entries<Text>(0)[row]);
+      const Json* const root = shared_ ? shared_->parse(*in[0].shared, in[0].at(row)) : document_.parse(in.entries<Text>(0)[row]);
       const bool is_null = root != nullptr && root->kind == JsonKind::Null;
       const Json* const value = root == nullptr || is_null ? nullptr : path.pick(*root);
       Found found{.in = in,
@@ -74,6 +83,7 @@ class PathKernel : public Kernel {
 
  private:
   Prepared<JsonPath> paths_;
+  std::shared_ptr<ParsedColumn> shared_;  // owned by the kernels that read the same strings; null if there is no other
   JsonDocument document_;
   std::string buffer_;
 };
