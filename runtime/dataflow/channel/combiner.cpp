@@ -36,7 +36,8 @@ Combiner::Combiner(const CombinerShape& shape, const JobSettings& settings, Effe
                 ++sent_;
                 effects_.send(receiver, std::move(element));
               }),
-      batch_records_(combiner_credit(settings).initial_batch()) {
+      batch_records_(combiner_credit(settings).initial_batch()),
+      may_isolate_(settings.isolating) {
   // Few senders need larger windows to have enough records for each receiver.
   const std::uint32_t window = std::max(settings.credit.window, shape.receivers / shape.senders / settings.credit.window);
   senders_.assign(shape.senders, {CreditWindow(settings.credit, window, shape.senders)});
@@ -98,7 +99,7 @@ void Combiner::hold(const Watermark& watermark) {
 
 void Combiner::send_held() {
   // While the job searches for a failing record, each record must keep its position.
-  const std::size_t enough = batch_records_ == 1 ? 0 : kFragmentRecords * output_.channels();
+  const std::size_t enough = may_isolate_ && batch_records_ == 1 ? 0 : kFragmentRecords * output_.channels();
   if (!held_.empty()) batch_records_ = UINT32_MAX;
   for (auto next = held_.begin(); next != held_.end();) {
     auto& merged = static_cast<RoutedBatch&>(**next++);
@@ -117,12 +118,11 @@ void Combiner::send_held() {
 }
 
 void Combiner::grant_credit(std::int64_t spent_ns) {
+  const TurnSize turn{batch_records_, batch_records_};
   for (std::uint32_t index = 0; index < senders_.size(); ++index) {
-    Grant sum;
-    for (Sender& sender = senders_[index]; sender.unpaid > 0; --sender.unpaid) {
-      const Grant grant = sender.window.consumed(unpaid_records_, spent_ns);
-      sum = {sum.credits + grant.credits, std::min(grant.batch_records, batch_records_)};
-    }
+    Grant sum{0, batch_records_};
+    for (Sender& sender = senders_[index]; sender.unpaid > 0; --sender.unpaid)
+      sum.credits += sender.window.consumed(unpaid_records_, spent_ns, turn).credits;
     if (sum.credits > 0) effects_.grant(index, sum);
   }
   unpaid_records_ = 0;

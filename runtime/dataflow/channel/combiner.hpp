@@ -59,10 +59,11 @@ class Combiner {
   std::vector<BatchPtr> held_;          // each a RoutedBatch
   std::optional<Watermark> watermark_;  // follows them
   std::size_t unpaid_records_ = 0;
-  std::uint32_t batch_records_;  // the smallest size that the receivers of the latest records want
+  std::uint32_t batch_records_;  // the size that the receivers of the latest records want
   std::size_t sent_ = 0;         // elements since the last pause began
   std::int64_t pause_until_ns_ = 0;
   std::optional<std::int64_t> blocked_since_ns_;
+  bool may_isolate_;
   bool is_idle_ = false;
 };
 

@@ -1,6 +1,7 @@
 #include <weir/dataflow/output_edge.hpp>
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 #include <ranges>
 #include <utility>
@@ -75,15 +76,17 @@ std::uint32_t OutputEdge::divide(BatchPtr batch, std::vector<std::uint32_t>& tar
   type.scatter(*batch, targets, scattered_);
   // From a quarter of a batch on, a part shares its records (Records::deal). It leaves at once: to join it with others would move them.
   const std::size_t enough = type.picked ? 4 : 1;
-  std::uint32_t smallest = most_records_;
+  double records = 0;
+  double batches = 0;
   for (std::size_t part = 0; part < scattered_.size(); ++part) {
     if (scattered_[part]->size() == 0) continue;
     Channel& channel = channels_[scattered_to_[part]];
     channel.partial = std::move(scattered_[part]);
-    smallest = std::min(smallest, channel.batch_records);
+    records += static_cast<double>(channel.partial->size());
+    batches += static_cast<double>(channel.partial->size()) / std::max(1U, channel.batch_records);
     if (channel.partial->size() * enough >= channel.batch_records) flush(scattered_to_[part]);
   }
-  return smallest;
+  return static_cast<std::uint32_t>(std::lround(records / batches));
 }
 
 /// A small batch gets parts only for the channels that it has records for, and its targets become the numbers of these parts.
@@ -285,7 +288,7 @@ bool OutputEdge::partial() const {
 std::size_t OutputEdge::batch_records() {
   std::uint32_t smallest = most_records_;
   for (const Channel& channel : channels_) {
-    if (answers_ < channel.counts_until) smallest = std::min(smallest, channel.batch_records);
+    if (answers_ < channel.counts_until || channels() != receivers_) smallest = std::min(smallest, channel.batch_records);
   }
   ++answers_;
   return smallest;

@@ -29,7 +29,7 @@ class OutputEdge {
   void route_for(std::uint32_t receivers);
 
   void accept(BatchPtr batch);
-  /// Accepts records whose channels are known, and overwrites `targets`. Returns the smallest batch size that their receivers want.
+  /// Accepts records whose channels are known, and overwrites `targets`. Returns the mean batch size that their receivers want.
   std::uint32_t divide(BatchPtr batch, std::vector<std::uint32_t>& targets);
   /// To every channel, behind what is there. Not for overtaking barriers.
   void broadcast(const Watermark& watermark) { broadcast_control(watermark); }

@@ -140,6 +140,7 @@ bool Task::run(std::size_t steps) {
   greet_receivers();
   const std::int64_t start = lap_ns_ = environment_.ticks_ns();
   environment_.take_preempted_ns(start);
+  if (wait_ == TaskWait::Operator) refused_ns_ = start;
   if (std::exchange(wait_, TaskWait::Nothing) == TaskWait::Input) busy_since_ns_ = last_consumed_ns_ = start;
   for (std::size_t taken = 0; taken < steps; ++taken) {
     const std::int64_t before = lap_ns_;

@@ -250,6 +250,7 @@ class Task {
   bool step_mini_batches();
   void release_mini_batches();
   std::vector<std::uint32_t> merge_fragments(GateEvent& event);
+  std::uint32_t affordable_batch() const;
   void grant_credit(std::uint32_t channel, std::size_t records, std::int64_t spent_ns);
   void enter(std::uint32_t node);
   void activate(std::uint32_t node);
@@ -367,6 +368,7 @@ class Task {
   bool making_room_ = false;
   TaskWait wait_ = TaskWait::Input;
   std::int64_t busy_since_ns_ = 0;                   // when it last stopped waiting for input
+  std::optional<std::int64_t> refused_ns_;           // when it last stopped waiting for its head to accept a batch
   std::int64_t unbroken_ns_ = 0;                     // the steps since nothing was postponed
   std::optional<std::int64_t> long_work_ns_;         // when these last took long
   std::optional<std::int64_t> long_work_before_ns_;  // and the time before, since once may be the machine's fault

@@ -110,6 +110,16 @@ void Task::consume(GateEvent event) {
   for (const std::uint32_t channel : merged) grant_credit(channel, metrics_.records_in - records_before, spent);
 }
 
+/// The size of batch that this task and its receivers can process in one step each. With many more tasks than threads, a task mostly waits
+/// for the others. If that made its batches smaller, all would become slower still.
+std::uint32_t Task::affordable_batch() const {
+  constexpr std::int64_t kRefusalRememberedNs = 1'000'000'000;  // the steps of an operator that waits for a server do not show its speed
+  if (refused_ns_ && lap_ns_ - *refused_ns_ < kRefusalRememberedNs) return 1;
+  const std::uint64_t for_receivers =
+      batch_records() * (metrics_.records_in + 1) / (std::max(metrics_.records_in, metrics_.records_out) + 1);
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(pace_.turn_size().most, for_receivers));
+}
+
 void Task::grant_credit(std::uint32_t channel, std::size_t records, std::int64_t spent_ns) {
   if (uncredited_[channel] > 0) {
     --uncredited_[channel];
@@ -117,6 +127,7 @@ void Task::grant_credit(std::uint32_t channel, std::size_t records, std::int64_t
   }
   Grant grant = windows_[channel].consumed(records, spent_ns, pace_.turn_size());
   if (grant.credits == 0) return;
+  if (input_specs_[channel].combined) grant.batch_records = std::max(grant.batch_records, affordable_batch());
   if (options_.isolating) grant.batch_records = 1;
   environment_.grant(channel, grant);
 }
