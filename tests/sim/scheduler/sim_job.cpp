@@ -422,6 +422,7 @@ Schedule Schedule::random(std::mt19937_64& random) {
   schedule.packing = pick(4) == 0;
   schedule.changes = pick(3) == 0 ? 0 : 6;
   for (std::uint32_t& parallelism : schedule.parallelism) parallelism = 1 + pick(4);
+  schedule.attempt.combines = pick(3) == 0;
   return schedule;
 }
 

@@ -6,6 +6,8 @@
 #include <sstream>
 #include <utility>
 
+#include <weir/dataflow/combiner.hpp>
+
 namespace weir::sim {
 
 /// One task, its world, and what is on its way to it.
@@ -15,7 +17,7 @@ class SimTask final : public TaskEnvironment {
 
   void start(RestoredTask restored) {
     auto inputs = connect(restored);
-    auto outputs = attempt_->plan_.make_outputs(number_);
+    auto outputs = attempt_->plan_.make_outputs(number_, attempt_->wiring_.ends);
     if (task_) task_->take_over(std::move(restored.nodes), std::move(inputs), std::move(outputs));
     else task_ = std::make_unique<Task>(options(), nodes(std::move(restored.nodes)), std::move(inputs), std::move(outputs), *this);
   }
@@ -30,7 +32,7 @@ class SimTask final : public TaskEnvironment {
     attempt_ = &attempt;
     number_ = number;
     scheduled_ = true;
-    task_->rewire(attempt.plan_.make_ports(number), connect(restored), attempt.plan_.make_outputs(number));
+    task_->rewire(attempt.plan_.make_ports(number), connect(restored), attempt.plan_.make_outputs(number, attempt.wiring_.ends));
   }
 
   // What arrives: one thing of the kind chosen by `turn`. False when there is none.
@@ -97,13 +99,9 @@ class SimTask final : public TaskEnvironment {
 
   // TaskEnvironment
   void send(std::uint32_t edge, std::uint32_t channel, Element element) override {
-    const ChannelEnd& end = wiring().receivers[edge][channel];
-    attempt_->tasks_[end.task]->arrive(end.channel, std::move(element));
+    attempt_->send(wiring().receivers[edge][channel], std::move(element));
   }
-  void grant(std::uint32_t channel, const Grant& grant) override {
-    const ChannelEnd& end = wiring().senders[channel];
-    attempt_->tasks_[end.task]->granted_[end.edge][end.channel].push_back(grant);
-  }
+  void grant(std::uint32_t channel, const Grant& grant) override { attempt_->grant(wiring().senders[channel], grant); }
   void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
     attempt_->job_.on_store(number_, checkpoint, node, std::move(chunk));
   }
@@ -138,7 +136,7 @@ class SimTask final : public TaskEnvironment {
   }
 
  private:
-  const TaskWiring& wiring() const { return attempt_->plan_.tasks[number_]; }
+  const TaskWiring& wiring() const { return attempt_->wiring_.ends[number_]; }
 
   TaskOptions options() const {
     TaskOptions options;
@@ -165,7 +163,8 @@ class SimTask final : public TaskEnvironment {
     arriving_ = std::vector<std::deque<Element>>(wiring().senders.size());
     granted_.clear();
     for (const auto& receivers : wiring().receivers) granted_.emplace_back(receivers.size());
-    auto inputs = attempt_->plan_.make_inputs(number_);
+    auto inputs = attempt_->plan_.make_inputs(number_, attempt_->wiring_.ends);
+    combine_inputs(restored, attempt_->plan_.tasks[number_], attempt_->wiring_, number_);
     restore_inputs(restored, inputs);
     return inputs;
   }
@@ -177,6 +176,7 @@ class SimTask final : public TaskEnvironment {
     arriving_[channel].push_back(std::move(element));
     const PlanEdge& edge = attempt_->plan_.edges[wiring().input_edges[channel]];
     if (!batch || attempt_->plan_.graph_edge(edge).channel == InputChannel::Kind::Feedback) return;
+    if (attempt_->wiring_.is_combiner(wiring().senders[channel].task)) return;  // it overdraws before a barrier
     const auto under_way = static_cast<std::size_t>(std::count_if(arriving_[channel].begin(), arriving_[channel].end(), is_batch));
     const std::size_t queued = task_->credited_batches(channel);
     WEIR_CHECK(under_way + queued <= attempt_->options_.credit.window, "more batches are under way than the window allows:", under_way,
@@ -203,9 +203,67 @@ class SimTask final : public TaskEnvironment {
   friend class Attempt;
 };
 
+/// A combiner, and the calls that are on their way to it.
+class SimCombiner {
+ public:
+  using Call = std::function<void(Combiner&)>;
+
+  SimCombiner(Attempt& attempt, const TaskWiring& wiring)
+      : attempt_(attempt),
+        combiner_({static_cast<std::uint32_t>(wiring.senders.size()), static_cast<std::uint32_t>(wiring.receivers[0].size()),
+                   attempt.plan_.vertices[wiring.vertex].idle_together},
+                  {.isolating = attempt.options_.isolating, .credit = attempt.options_.credit},
+                  {[&](std::uint32_t receiver, Element element) { attempt.send(wiring.receivers[0][receiver], std::move(element)); },
+                   [&](std::uint32_t sender, const Grant& grant) { attempt.grant(wiring.senders[sender], grant); }}) {}
+
+  enum class From : std::uint8_t { Sender, Receiver, Job };
+  void post(From from, std::uint32_t channel, Call call) { calls_[{from, channel}].push_back(std::move(call)); }
+
+  /// Delivers one call, or runs. False if there is nothing to do.
+  bool step() {
+    if (is_due_ && (calls_.empty() || attempt_.random_() % 3 == 0)) {
+      is_due_ = combiner_.run(ticks_ += static_cast<std::int64_t>(attempt_.random_() % 500'000)).has_value();
+      return true;
+    }
+    if (calls_.empty()) return false;
+    const auto queue = std::next(calls_.begin(), static_cast<std::ptrdiff_t>(attempt_.random_() % calls_.size()));
+    queue->second.front()(combiner_);
+    queue->second.pop_front();
+    if (queue->second.empty()) calls_.erase(queue);
+    is_due_ = true;
+    return true;
+  }
+
+ private:
+  Attempt& attempt_;
+  Combiner combiner_;
+  std::map<std::pair<From, std::uint32_t>, std::deque<Call>> calls_;
+  std::int64_t ticks_ = 0;
+  bool is_due_ = false;
+};
+
+void Attempt::send(const ChannelEnd& to, Element element) {
+  if (!wiring_.is_combiner(to.task)) return tasks_[to.task]->arrive(to.channel, std::move(element));
+  const auto call = [to, sent = std::make_shared<Element>(std::move(element))](Combiner& combiner) {
+    combiner.on_element(to.channel, std::move(*sent));
+  };
+  combiners_[to.task - wiring_.tasks]->post(SimCombiner::From::Sender, to.channel, call);
+}
+
+void Attempt::grant(const ChannelEnd& to, const Grant& grant) {
+  if (!wiring_.is_combiner(to.task)) return tasks_[to.task]->granted_[to.edge][to.channel].push_back(grant);
+  combiners_[to.task - wiring_.tasks]->post(SimCombiner::From::Receiver, to.channel,
+                                            [=](Combiner& combiner) { combiner.on_grant(to.channel, grant); });
+}
+
 Attempt::Attempt(const Plan& plan, const AttemptOptions& options, Attempt* before, JobSide& job, const ProcessingTime& clock,
                  std::mt19937_64& random)
     : plan_(plan), options_(options), job_(job), clock_(clock), random_(random), before_(before) {
+  std::vector<std::uint32_t> workers(options.combines ? plan.tasks.size() : 0);
+  for (std::uint32_t& worker : workers) worker = random() % 4 == 0 ? 1 : 0;
+  wiring_ = Wiring::make(plan, workers, options.combines && random() % 4 != 0 ? 1 : kMostDirectReceivers);
+  for (std::uint32_t end = wiring_.tasks; end < wiring_.ends.size(); ++end)
+    combiners_.push_back(std::make_unique<SimCombiner>(*this, wiring_.ends[end]));
   if (before != nullptr) stays_ = plan.same_tasks(before->plan_);
   stays_.resize(plan.tasks.size());
   for (std::uint32_t number = 0; number < plan.tasks.size(); ++number) {
@@ -242,8 +300,13 @@ Attempt::~Attempt() = default;
 
 bool Attempt::deliver_something() {
   const std::size_t start = random_();
-  for (std::size_t i = 0; i < tasks_.size(); ++i) {
-    SimTask& task = *tasks_[(start + i) % tasks_.size()];
+  for (std::size_t i = 0; i < wiring_.ends.size(); ++i) {
+    const std::size_t end = (start + i) % wiring_.ends.size();
+    if (end >= tasks_.size()) {
+      if (combiners_[end - tasks_.size()]->step()) return true;
+      continue;
+    }
+    SimTask& task = *tasks_[end];
     const std::size_t turn = random_() >> 8;
     switch (turn % 3) {
       case 0:
@@ -279,6 +342,10 @@ void Attempt::order(std::uint32_t task, Order order) { tasks_[task]->orders_.pus
 
 void Attempt::order_all(const Order& each) {
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) order(task, each);
+  const auto* abandon = std::get_if<Abandon>(&each);
+  if (abandon == nullptr) return;
+  for (const auto& one : combiners_)
+    one->post(SimCombiner::From::Job, 0, [id = abandon->checkpoint](Combiner& combiner) { combiner.on_abandoned(id); });
 }
 
 bool Attempt::all_finished() const {

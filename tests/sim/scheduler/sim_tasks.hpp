@@ -39,11 +39,13 @@ struct AttemptOptions {
   Duration alignment_limit = kDefaultAlignmentLimit;
   bool isolating = false;
   std::shared_ptr<StateDisk> disk = {};  // owned with the tasks; null: state stays in memory
+  bool combines = false;                 // most attempts have combiners on all edges that can, with a random placement
 };
 
 /// Whether slow tasks run like all others, for once.
 enum class Hurry { No, Yes };
 
+class SimCombiner;
 class SimTask;
 
 /// Owns the tasks; refers to the plan, the clock and the random numbers of the job.
@@ -74,7 +76,11 @@ class Attempt {
   std::string describe() const;
 
  private:
+  friend class SimCombiner;
   friend class SimTask;
+
+  void send(const ChannelEnd& to, Element element);
+  void grant(const ChannelEnd& to, const Grant& grant);
 
   const Plan& plan_;
   AttemptOptions options_;
@@ -84,6 +90,8 @@ class Attempt {
   Attempt* before_;
   std::vector<std::optional<std::uint32_t>> stays_;  // of each task its number there
   std::vector<std::unique_ptr<SimTask>> tasks_;
+  Wiring wiring_;
+  std::vector<std::unique_ptr<SimCombiner>> combiners_;
 };
 
 }  // namespace weir::sim
