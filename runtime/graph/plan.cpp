@@ -6,7 +6,6 @@
 #include <unordered_map>
 #include <utility>
 
-#include <weir/dataflow/in_flight.hpp>
 #include <weir/graph/acknowledged_input.hpp>
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/key_order.hpp>
@@ -396,9 +395,8 @@ std::vector<TaskOutput> Plan::make_outputs(std::uint32_t task, const std::vector
     output.dealable = is_dealable(edge);
     output.separates_splits = separates_splits(graph, e);
     for (const ChannelEnd& end : wiring.receivers[out]) {
-      const bool is_combiner = end.task >= tasks.size();
-      if (is_combiner) output.combined_receivers = vertices[edge.to].parallelism;
-      output.labels.push_back(channel_label(*this, edge, wiring.index, is_combiner ? kAnyReceiver : tasks[end.task].index));
+      if (end.task >= tasks.size()) output.combined_receivers = vertices[edge.to].parallelism;
+      else output.labels.push_back(channel_label(*this, edge, wiring.index, tasks[end.task].index));
     }
     outputs.push_back(std::move(output));
   }

@@ -216,18 +216,17 @@ class Restorer {
   }
 
   void restore_element(const ChannelLabel& label, const StateChunk& chunk) {
-    const bool is_routed = label.receiver != kAnyReceiver;
-    if ((!unchanged_ || !is_routed) && is_watermark(chunk)) return;
+    if (!unchanged_ && is_watermark(chunk)) return;
     const auto found =
         std::find_if(plan_.edges.begin(), plan_.edges.end(), [&](const PlanEdge& edge) { return plan_.label(edge) == label.edge; });
     if (found == plan_.edges.end()) return restore_fused(label, chunk);
     const PlanEdge& edge = *found;
     const GraphEdge& graph_edge = plan_.graph_edge(edge);
     Element element = in_flight_element(chunk, *graph_edge.type);
-    if (is_routed && unchanged_ && label.place != ChannelLabel::Place::Dealt) {
+    if (unchanged_ && label.place != ChannelLabel::Place::Dealt) {
       const ChannelEnd end = channel(edge, label.sender, label.receiver);
       tasks_[end.task].inputs[end.channel].push_back(std::move(element));
-    } else if (is_routed && runs_as_before(graph_edge.to, edge.to)) {
+    } else if (runs_as_before(graph_edge.to, edge.to)) {
       deal(edge, label.receiver, take_batch(element));
     } else {
       reroute(edge, label.sender % plan_.vertices[edge.from].parallelism, take_batch(element));

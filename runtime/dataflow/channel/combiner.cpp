@@ -38,6 +38,7 @@ Combiner::Combiner(const CombinerShape& shape, const JobSettings& settings, Effe
               }),
       batch_records_(combiner_credit(settings).initial_batch()),
       may_isolate_(settings.isolating) {
+  gate_.let_watermark_fall();
   // Few senders need larger windows to have enough records for each receiver.
   const std::uint32_t window = std::max(settings.credit.window, shape.receivers / shape.senders / settings.credit.window);
   senders_.assign(shape.senders, {CreditWindow(settings.credit, window, shape.senders)});
@@ -46,7 +47,7 @@ Combiner::Combiner(const CombinerShape& shape, const JobSettings& settings, Effe
 std::optional<std::int64_t> Combiner::run(std::int64_t now_ns) {
   const InputGate::Accepts accepts = [](std::uint32_t) { return true; };
   for (GateEvent event = gate_.next(accepts); event.kind != GateEvent::Kind::None; event = gate_.next(accepts)) take(std::move(event));
-  if (!output_.blocked() && !output_.is_overdrawn()) {
+  if (!output_.blocked()) {
     const std::int64_t blocked_ns = now_ns - std::exchange(blocked_since_ns_, std::nullopt).value_or(now_ns);
     if (unpaid_records_ == 0 && !watermark_) return std::nullopt;
     const auto lacks_credit = [](const Sender& sender) { return sender.unpaid >= sender.window.issued(); };
@@ -90,11 +91,12 @@ void Combiner::take(GateEvent event) {
   }
 }
 
-/// A watermark may follow later records, so only the newest is sent. The end of idleness must precede the records.
+/// A watermark may follow later records, so only the newest is sent. The end of a sender's idleness must precede its records.
 void Combiner::hold(const Watermark& watermark) {
-  if (watermark_ && !replaces(watermark, *watermark_)) send_held();
+  if (watermark_ && watermark.time == EventTime::max()) send_held();
   watermark_ = watermark;
-  if (std::exchange(is_idle_, false)) send_held();
+  const bool has_fallen = watermark.time < std::exchange(time_, watermark.time);
+  if (std::exchange(is_idle_, false) || has_fallen) send_held();
 }
 
 void Combiner::send_held() {

@@ -58,6 +58,7 @@ class Combiner {
   std::vector<Sender> senders_;
   std::vector<BatchPtr> held_;          // each a RoutedBatch
   std::optional<Watermark> watermark_;  // follows them
+  EventTime time_ = EventTime::min();   // of the latest watermark
   std::size_t unpaid_records_ = 0;
   std::uint32_t batch_records_;  // the size that the receivers of the latest records want
   std::size_t sent_ = 0;         // elements since the last pause began

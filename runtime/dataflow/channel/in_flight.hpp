@@ -7,7 +7,7 @@
 //
 // "in" was recorded by the channel's receiver and "out" by its sender. "dealt" was recorded by the receiver, and was in flight already under
 // an earlier plan: it is older than what any channel of its edge has brought since. So are merged fragments, and all records
-// from a combiner, whose group of senders may differ after a restore. Records that wait for a combiner have the receiver kAnyReceiver.
+// from a combiner, whose group of senders may differ after a restore.
 #pragma once
 
 #include <string>
@@ -16,8 +16,6 @@
 #include <weir/state/table.hpp>
 
 namespace weir {
-
-constexpr std::uint32_t kAnyReceiver = UINT32_MAX;
 
 /// Whether an element is worth storing: batches and watermarks; all others are told again after a restore.
 inline bool belongs_to_state(const Element& element) {

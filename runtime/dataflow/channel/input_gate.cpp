@@ -238,14 +238,14 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
     channel.idle = false;
     channel.listing = watermark->listing;
     if (watermark->time == EventTime::max()) channel.at_end_of_time = true;
-    else channel.watermark = std::max(channel.watermark, watermark->time);
+    else channel.watermark = channel.may_fall ? watermark->time : std::max(channel.watermark, watermark->time);
     const bool was_idle = std::exchange(idle_reported_, false);
     auto event = update_watermark();
     if (event) event->read_ns = watermark->read_ns;
     if (event || !was_idle) return event;
     event.emplace();
     event->kind = GateEvent::Kind::Watermark;
-    event->time = EventTime::min();
+    event->time = may_fall_ ? joint_ : EventTime::min();
     return event;
   }
   if (const auto* idle = std::get_if<Idle>(&element)) return become_idle(channel, *idle);
@@ -513,7 +513,7 @@ bool InputGate::still_held() const {
 }
 
 std::optional<GateEvent> InputGate::update_watermark() {
-  if (still_held()) return std::nullopt;
+  if (!may_fall_ && still_held()) return std::nullopt;
   const auto lowest = holding();
   if (lowest) holder_ = lowest->first;
   GateEvent event;
@@ -549,7 +549,7 @@ std::optional<GateEvent> InputGate::update_watermark() {
       return event;
     }
   }
-  if (event.time <= joint_) return std::nullopt;
+  if (may_fall_ && lowest ? event.time == joint_ : event.time <= joint_) return std::nullopt;
   joint_ = event.time;
   return event;
 }

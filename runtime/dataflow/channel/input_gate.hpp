@@ -115,6 +115,10 @@ class InputGate {
   void abandon(CheckpointId checkpoint);
 
   EventTime watermark() const { return joint_; }
+  /// The watermark of a group of senders (combiner.hpp) falls when one of them stops being idle. The first function makes the joint
+  /// watermark do so, and the second one that of a channel.
+  void let_watermark_fall() { may_fall_ = true; }
+  void let_watermark_fall(std::uint32_t channel) { channels_[channel].may_fall = true; }
   /// Continues from a restored watermark.
   void restore_watermark(EventTime time) { joint_ = time; }
   /// Takes the place of a gate with other channels, all of them empty.
@@ -138,6 +142,7 @@ class InputGate {
     std::size_t restored = 0;                // elements at the front that restore() put there
     std::size_t dealt = 0;                   // of these, at the very front
     EventTime watermark = EventTime::min();  // the last one before the end of time
+    bool may_fall = false;
     bool at_end_of_time = false;
     bool idle = false;
     bool ended = false;
@@ -183,6 +188,7 @@ class InputGate {
   std::uint32_t yields_ = 0;  // how often the channel whose turn it is has let one go first
   std::size_t open_ = 0;  // ordinary channels that have not ended
   std::size_t feedback_batches_ = 0;  // queued
+  bool may_fall_ = false;
   bool is_collecting_ = false;
   bool has_feedback_ = false;
   bool ended_reported_ = false;

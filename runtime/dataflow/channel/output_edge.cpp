@@ -198,6 +198,7 @@ void OutputEdge::overdraw() {
       const std::uint32_t cost = is_batch(element) ? 1 : 0;
       channels_[index].debt += cost;
       debt_ += cost;
+      note_barrier(index, element);
       send_(index, std::move(element));
     }
   }
@@ -217,6 +218,10 @@ void OutputEdge::grant(std::uint32_t index, const Grant& grant) {
 }
 
 void OutputEdge::overtake(const Barrier& barrier, const Recorder& recorder) {
+  if (channels() != receivers_) {
+    flush_all();
+    overdraw();
+  }
   for (std::uint32_t index = 0; index < channels_.size(); ++index) {
     if (holds(index, barrier.checkpoint)) {
       overtake_waiting(index, barrier, recorder);

@@ -25,7 +25,8 @@ class OutputEdge {
 
   OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t channels, const CreditOptions& options, Send send);
 
-  /// The only channel leads to a combiner with so many receivers, and carries routed batches (routed_batch.hpp).
+  /// The only channel leads to a combiner with so many receivers, and carries routed batches (routed_batch.hpp). A barrier overtakes none of
+  /// them, but takes them along without credit.
   void route_for(std::uint32_t receivers);
 
   void accept(BatchPtr batch);
@@ -56,9 +57,8 @@ class OutputEdge {
 
   /// Sends all that waits, without credit. Later grants repay the debt first.
   void overdraw();
-  bool is_overdrawn() const { return debt_ > 0; }
-  /// Whether something waits for credit.
-  bool blocked() const { return waiting_ > 0; }
+  /// Whether something waits for credit, or has left without.
+  bool blocked() const { return waiting_ > 0 || debt_ > 0; }
   /// The channel on which most waits.
   std::uint32_t most_blocked() const;
   /// Whether a partial batch is being collected.

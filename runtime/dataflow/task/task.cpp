@@ -67,6 +67,7 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   windows_.clear();
   const auto remote = static_cast<std::uint32_t>(std::ranges::count(input_specs_, true, &TaskInput::remote));
   for (const TaskInput& input : input_specs_) {
+    if (input.combined) gate_.let_watermark_fall(static_cast<std::uint32_t>(windows_.size()));
     CreditOptions credit = options_.credit;
     if (input.channel.kind == InputChannel::Kind::Feedback) {
       credit.window = kUnlimitedWindow;
