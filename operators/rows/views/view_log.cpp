@@ -9,6 +9,7 @@ namespace {
 constexpr std::size_t kMostViewLogBytes = 64 << 20;
 constexpr std::size_t kViewLogEntryBytes = 100;  // the memory of an entry besides its row
 constexpr std::size_t kLeastLogSegments = 2;     // kept whatever their size, so that one large checkpoint ends no subscription
+constexpr Duration kLeastLogAge{2000};           // likewise, however frequent checkpoints are
 constexpr const char* kCorruptViewLog = "the change log of a materialized view is corrupt";
 
 }  // namespace
@@ -40,6 +41,7 @@ void ViewLog::append(CheckpointId checkpoint, const std::vector<CountChange>& ch
 void ViewLog::trim(ProcessingTime now) {
   while (!segments_.empty()) {
     const Segment& oldest = segments_.begin()->second;
+    if (now - oldest.logged < kLeastLogAge) return;
     if (now - oldest.logged <= kChangeRetention && (bytes_ <= kMostViewLogBytes || segments_.size() <= kLeastLogSegments)) return;
     for (const Entry& entry : oldest.entries) table_.erase(entry.slot);
     bytes_ -= oldest.bytes;

@@ -58,7 +58,7 @@ void JobBackup::choose(const JobRecord& job) {
 void JobBackup::update(const LiveJob* live) {
   const JobRecord* job = record();
   is_running_ = live != nullptr && live->phase == JobPhase::Running;
-  regular_ = live != nullptr ? live->regular_checkpoint : 0;
+  regular_ = live != nullptr ? live->regular_checkpoint : std::nullopt;
   if (job != nullptr) choose(*job);
   else storage_ = is_removed_ ? std::nullopt : logged();
   const std::string backup = context_.id().empty() ? context_.cluster : context_.id();
@@ -85,7 +85,7 @@ void JobBackup::pursue() {
   const JobRecord* job = record();
   const bool is_paced = job != nullptr && is_running_ && job->ending == 0 && status_.publish_after == PublishAfter::Checkpoint;
   if (schedule_.delay(context_.leader.now(), is_paced ? UploadSchedule::Pacing::On : UploadSchedule::Pacing::Off) > Duration(0)) return;
-  const bool has_regular = regular_ != 0 && regular_ <= status_.checkpoint;
+  const bool has_regular = regular_ && *regular_ <= status_.checkpoint;
   if (is_paced && has_regular && status_.checkpoint < job->newest_checkpoint()) return;  // the later ones were early
   const ClusterRecords::Written& written = records_.in(context_.record_url(*storage_));
   if (is_fenced(written.error)) return;

@@ -53,7 +53,7 @@ class JobBackup {
   std::optional<wire::JobStorage> storage_;
   StorageLocation folder_;
   UploadStatus status_;
-  CheckpointId regular_ = 0;  // as in LiveJob
+  std::optional<CheckpointId> regular_;  // as in LiveJob
   UploadSchedule schedule_ = first_schedule();
   std::optional<StorageError> error_;
   std::optional<std::set<std::string>> code_;  // that the folder may need; absent until this leader has uploaded

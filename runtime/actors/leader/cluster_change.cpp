@@ -148,7 +148,6 @@ void ClusterChange::steer() {
     return told;
   };
   job_.supervisor.set_interval(plan().checkpoint_interval, job_.now());
-  job_.supervisor.pace().set_mode(plan().adaptive_checkpoints ? CheckpointPace::Mode::Adaptive : CheckpointPace::Mode::Fixed);
   wire::Steer running = message(plan());
   running.shares = job_.rate_shares.shares();
   job_.tell_workers(running);

@@ -49,7 +49,7 @@ struct LiveJob {
   std::map<std::uint32_t, wire::TaskFigures> figures;  // by task
   std::vector<ClusterNodeId> node_of_task;
   std::int64_t checkpoint_took_ms = 0;      // the last one
-  CheckpointId regular_checkpoint = 0;      // see CheckpointCoordinator::newest_regular(); 0: unknown
+  std::optional<CheckpointId> regular_checkpoint = {};  // see CheckpointCoordinator::newest_regular()
   std::vector<std::string> last_lines;      // of the worker that ended last without being told to
   std::map<std::string, LiveTap> taps = {};  // by operator
   std::string advice = {};                   // of the autoscaler; empty: it has not seen enough

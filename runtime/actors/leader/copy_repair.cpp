@@ -45,6 +45,7 @@ bool CopyRepair::is_worth_it() const {
 void CopyRepair::doubt() {
   job_.freeze_parts();
   if (!is_worth_it()) return require_full_checkpoint();
+  job_.supervisor.pace().note_change();
   stage_ = Stage::AwaitsCheckpoint;
   first_ = 0;
   copy_rounds_ = recounts_ = 0;

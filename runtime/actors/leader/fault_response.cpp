@@ -57,7 +57,7 @@ void FaultResponse::observe(const JobEffect& effect) {
     wants_checkpoint_ = is_late || recent_.has_faults();  // the sinks have waited long enough
   } else if (std::holds_alternative<effect::Complete>(effect)) {
     local_errors_.on_checkpoint(job_.now());
-    blocked_.on_checkpoint();
+    if (job_.record().newest_checkpoint() == job_.supervisor.checkpoints().newest_regular()) blocked_.on_checkpoint();
     waited_.clear();
   }
   if (!due_ && !quarantine().empty()) due_ = job_.now();

@@ -53,6 +53,9 @@ void JobRun::advance() {
   if (ending_) return;
   savepoints_.pursue();
   change_.pursue();
+  // While a savepoint is exported, all later checkpoints are retained.
+  const bool is_adaptive = job_.record().plan.adaptive_checkpoints && !savepoints_.is_to_be_written();
+  job_.supervisor.pace().set_mode(is_adaptive ? CheckpointPace::Mode::Adaptive : CheckpointPace::Mode::Fixed);
   if (const auto blocked = faults_.pursue()) failed(FailedBy::Environment, *blocked);
   carry_out();
   if (outcome_) end(*outcome_);

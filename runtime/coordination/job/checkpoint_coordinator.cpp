@@ -24,7 +24,7 @@ void CheckpointCoordinator::start(CheckpointId newest, std::uint64_t attempt, Pr
   chain_length_ = 0;
   pace_.start(now);
   newest_regular_ = newest;
-  regular_at_.reset();
+  regular_at_ = now;
 }
 
 void CheckpointCoordinator::stop() {
@@ -37,7 +37,7 @@ std::optional<Barrier> CheckpointCoordinator::tick(ProcessingTime now) {
   if (!running_ || pending_ || followed_ || !due || now < *due) return std::nullopt;
   const std::pair regular(newest_regular_, regular_at_);
   const std::optional<Barrier> barrier = trigger(Barrier::Mode::Aligned, now);
-  if (regular.second && now < *regular.second + *interval()) std::tie(newest_regular_, regular_at_) = regular;
+  if (now < regular.second + *interval()) std::tie(newest_regular_, regular_at_) = regular;
   return barrier;
 }
 

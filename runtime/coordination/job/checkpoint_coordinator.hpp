@@ -65,7 +65,7 @@ class CheckpointCoordinator {
   void set_interval(std::optional<Duration> interval, ProcessingTime now) { pace_.set_interval(interval, now); }
   std::optional<Duration> interval() const { return pace_.interval(); }
   CheckpointPace& pace() { return pace_; }
-  /// The newest checkpoint that was not taken early only to publish results. Uploads may skip the later ones.
+  /// The newest checkpoint that was requested, or came a whole interval after the previous such one. The later ones are early.
   CheckpointId newest_regular() const { return newest_regular_; }
   /// The attempt is over, or its last checkpoint is complete.
   void stop();
@@ -116,7 +116,7 @@ class CheckpointCoordinator {
   CheckpointPace pace_;
   ProcessingTime completed_at_;
   CheckpointId newest_regular_ = 0;
-  std::optional<ProcessingTime> regular_at_;  // in this attempt
+  ProcessingTime regular_at_;
   std::optional<Pending> pending_;
   PartChains chains_;       // of complete_
   PartChains next_chains_;  // of the checkpoint being committed

@@ -55,7 +55,7 @@ Duration CheckpointPace::early_period() const {
 std::optional<ProcessingTime> CheckpointPace::due() const {
   if (!interval_) return std::nullopt;
   Duration period = *interval_;
-  if (is_published_ && level_ == Level::Results && mode_ == Mode::Adaptive) period = std::min(period, early_period());
+  if (is_published_ && level_ == Level::Results && mode_ == Mode::Adaptive && !deadline_) period = std::min(period, early_period());
   if (is_published_ && level_ == Level::Idle && is_settled_ && has_reports_)
     period = std::max(period, mode_ == Mode::Adaptive ? kLongestIdle : std::min(kLongestIdle, (triggered_at_ - idle_since_) / 2));
   return std::min(triggered_at_ + period, deadline_.value_or(triggered_at_ + period));

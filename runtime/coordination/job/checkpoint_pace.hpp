@@ -31,7 +31,7 @@ class CheckpointPace {
   /// Another interval is a fixed one.
   void set_interval(std::optional<Duration> interval, ProcessingTime now);
   void set_mode(Mode mode) { mode_ = mode; }
-  /// The next checkpoint is due at this time at the latest, if the job takes any.
+  /// The next checkpoint is due at this time or after the interval, whichever is first.
   void hurry(ProcessingTime time) { deadline_ = time; }
   /// The next checkpoint is needed although the tasks may be idle.
   void note_change();

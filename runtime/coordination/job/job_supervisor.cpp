@@ -218,7 +218,7 @@ void JobSupervisor::complete(CheckpointId checkpoint, ProcessingTime now) {
   given_up_ = 0;
   journal_->ended(checkpoint, std::nullopt, now);
   complete_is(checkpoint);
-  if (keeps()) policy_.progressed();
+  if (keeps() && checkpoint == coordinator_.newest_regular()) policy_.progressed();
   effects_.push_back(effect::Complete{checkpoint, now - triggered_});
   if (checkpoint == last_checkpoint_) return coordinator_.stop();  // the tasks publish what it covers, and that is the end
   end_if_due(now);

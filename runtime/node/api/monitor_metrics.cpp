@@ -106,10 +106,11 @@ void write_job_checkpoints(const Measured<JobReadings>& jobs, std::int64_t now_m
     if (journal(job) == nullptr || !journal(job)->open()) return {};
     return static_cast<double>(now_ms - job.watched->observed()->wall_ms_of(journal(job)->open()->triggered)) * kMillisecond;
   });
-  jobs.one("weir_job_checkpoint_interval_seconds", "The time between two checkpoints.", [](Job job) -> Sampled {
-    if (job.record.ended() || !job.record.plan.checkpoint_interval) return {};
-    return std::chrono::duration<double>(*job.record.plan.checkpoint_interval).count();
-  });
+  jobs.one("weir_job_checkpoint_interval_seconds", "The longest time between two checkpoints, unless the job is idle.",
+           [](Job job) -> Sampled {
+             if (job.record.ended() || !job.record.plan.checkpoint_interval) return {};
+             return std::chrono::duration<double>(*job.record.plan.checkpoint_interval).count();
+           });
 }
 
 void write_workers(const Measured<WorkerSight>& workers) {

@@ -194,7 +194,8 @@ void Subscription::look_for_changes() {
   const auto follows = [&](const rows::CutSummary& cut) { return position_.digest + cut.changes_digest == cut.digest; };
   std::erase_if(cuts, [&](const rows::CutSummary& cut) { return cut.checkpoint == position_.checkpoint && follows(cut); });
   if (cuts.empty()) return;
-  const auto next = std::ranges::find_if(cuts, follows);
+  constexpr std::size_t kMostCutsBehind = 7;  // a client that is slower than the checkpoints then gets the net changes of many at once
+  const auto next = cuts.size() > kMostCutsBehind && follows(cuts.back()) ? cuts.end() - 1 : std::ranges::find_if(cuts, follows);
   if (next == cuts.end()) return lose_position(kChangesAreGone);
   target_ = *next;
   range_ = {.until = target_.checkpoint, .parts = (target_.changes_bytes + rows::kViewPageBytes - 1) / rows::kViewPageBytes};
