@@ -147,6 +147,15 @@ SELECT a.id, b.id FROM clicks a JOIN views b ON a.k = b.k AND a.v = b.v;
 SET 'table.exec.state.ttl' = '1 d';
 SELECT a.id, b.id FROM clicks a FULL JOIN views b ON a.k = b.k AND a.v = b.v;
 
+--- joined_groups
+SELECT k, n, total, newest FROM (SELECT k, COUNT(*) AS n FROM clicks GROUP BY k)
+FULL JOIN (SELECT k, SUM(v) AS total FROM views GROUP BY k) USING (k) LEFT JOIN (SELECT k, MAX(id) AS newest FROM views GROUP BY k) USING (k);
+
+--- above_average
+SET 'table.exec.mini-batch.enabled' = 'true';
+SET 'table.exec.mini-batch.allow-latency' = '20 ms';
+SELECT id FROM clicks c WHERE v > (SELECT AVG(v) FROM views w WHERE w.k = c.k);
+
 --- keyed_groups groups
 CREATE TABLE growing (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT, total INT) WITH ('connector' = 'keyed');
 INSERT INTO growing SELECT k, COUNT(*), SUM(v) FROM clicks GROUP BY k;
