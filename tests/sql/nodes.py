@@ -64,6 +64,11 @@ class ClusterTest(ShopTest):
         said = self.plain_get("nodes") or self.weir("nodes", "--json", status=None)
         return sum(node["status"] == "up" for node in json.loads(said)["nodes"]) if said.startswith("{") else 0
 
+    def queried_rows(self, query):
+        """None while the view cannot be read."""
+        done = self.completed("query", "--json", query)
+        return json.loads(done.stdout)["rows"] if done.returncode == 0 else None
+
     def job(self, name):
         ids = [job["id"] for job in json.loads(self.plain_get("jobs") or "{}").get("jobs", []) if name in (job["name"], str(job["id"]))]
         return json.loads((len(ids) == 1 and self.plain_get(f"jobs/{ids[0]}")) or self.weir("job", name, "--json"))
