@@ -35,6 +35,11 @@ void RunQueue::put_back(Actor actor) {
   hand_on(actor);
 }
 
+void RunQueue::put_first(Actor actor) {
+  const std::lock_guard lock(mutex_);
+  entries_.push_front({actor, {}});
+}
+
 RunQueue::Actor RunQueue::take() { return take({.is_open = true}); }
 
 RunQueue::Actor RunQueue::take(const StandInPlace& place) {

@@ -39,6 +39,8 @@ class RunQueue {
   void hand_on(Actor actor);
   /// Enqueues the actor again after its own turn. The calling thread must call take() next.
   void put_back(Actor actor);
+  /// The same, and the actor goes before all others.
+  void put_first(Actor actor);
 
   /// Blocks until there is an actor, whose turn then begins.
   Actor take();
