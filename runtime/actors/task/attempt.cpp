@@ -4,6 +4,8 @@
 
 #include <caf/all.hpp>
 
+#include <caf/scheduler/abstract_coordinator.hpp>
+
 #include <weir/actors/combiner_actor.hpp>
 #include <weir/actors/task_actor.hpp>
 #include <weir/base/process_memory.hpp>
@@ -68,9 +70,15 @@ void Attempt::spawn(const std::vector<bool>& here, const JobSettings& settings, 
 
 void Attempt::spawn_combiners() {
   const Wiring& wiring = exchange_->wiring;
+  const auto is_here = [this](const TaskWiring& end) { return tasks_[end.senders.front().task] != nullptr; };
+  const auto here = static_cast<std::size_t>(std::count_if(wiring.ends.begin() + wiring.tasks, wiring.ends.end(), is_here));
+  constexpr std::size_t kRemoteCost = 4;  // of a fragment, compared with one within a process
+  const std::size_t weight = wiring.tasks + here == wiring.ends.size() ? 1 : kRemoteCost;
+  const auto per_thread =
+      static_cast<std::uint32_t>(weight * here / std::max<std::size_t>(1, supervisor_->system().scheduler().num_workers()));
   for (std::uint32_t end = wiring.tasks; end < wiring.ends.size(); ++end) {
     const std::uint32_t sender = wiring.task_of(end);
-    combiners_.push_back(tasks_[sender] ? supervisor_->spawn(combiner_actor, end, options_of(sender)) : nullptr);
+    combiners_.push_back(tasks_[sender] ? supervisor_->spawn(combiner_actor, end, per_thread, options_of(sender)) : nullptr);
   }
 }
 
@@ -263,7 +271,8 @@ bool Attempt::sent_by(std::uint32_t task) const { return task < tasks_.size() &&
 
 std::optional<std::uint32_t> Attempt::on_down(const caf::actor_addr& source) {
   if (alive_.erase(source) == 0) return std::nullopt;
-  const auto found = std::find_if(tasks_.begin(), tasks_.end(), [&](const caf::actor& actor) { return actor && actor.address() == source; });
+  const auto found =
+      std::find_if(tasks_.begin(), tasks_.end(), [&](const caf::actor& actor) { return actor && actor.address() == source; });
   return static_cast<std::uint32_t>(found - tasks_.begin());
 }
 

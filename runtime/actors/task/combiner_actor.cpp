@@ -9,13 +9,13 @@ namespace {
 
 class CombinerShell {
  public:
-  CombinerShell(caf::event_based_actor* self, std::uint32_t end, TaskActorOptions options)
+  CombinerShell(caf::event_based_actor* self, std::uint32_t end, std::uint32_t per_thread, TaskActorOptions options)
       : self_(self),
         end_(end),
         options_(std::move(options)),
         wiring_(options_.exchange->wiring.ends[end]),
         combiner_({static_cast<std::uint32_t>(wiring_.senders.size()), static_cast<std::uint32_t>(wiring_.receivers[0].size()),
-                   options_.plan->vertices[wiring_.vertex].idle_together},
+                   options_.plan->vertices[wiring_.vertex].idle_together, per_thread},
                   options_.task,
                   {[this](std::uint32_t receiver, Element element) { parcels_.send(wiring_.receivers[0][receiver], std::move(element)); },
                    [this](std::uint32_t sender, const Grant& grant) { parcels_.grant(wiring_.senders[sender], grant); }}) {}
@@ -90,8 +90,8 @@ class CombinerShell {
 
 }  // namespace
 
-caf::behavior combiner_actor(caf::event_based_actor* self, std::uint32_t end, TaskActorOptions options) {
-  const auto shell = std::make_shared<CombinerShell>(self, end, std::move(options));  // owned by the handlers
+caf::behavior combiner_actor(caf::event_based_actor* self, std::uint32_t end, std::uint32_t per_thread, TaskActorOptions options) {
+  const auto shell = std::make_shared<CombinerShell>(self, end, per_thread, std::move(options));  // owned by the handlers
   return guarded_handlers(shell, &CombinerShell::on_credit, &CombinerShell::on_deliver, &CombinerShell::on_run, &CombinerShell::on_wake,
                           &CombinerShell::on_abandon, &CombinerShell::on_connect);
 }

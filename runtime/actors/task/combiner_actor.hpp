@@ -17,8 +17,8 @@ struct CombinerFailed {
 
 }  // namespace message
 
-/// `options` are those of its first sender.
-caf::behavior combiner_actor(caf::event_based_actor* self, std::uint32_t end, TaskActorOptions options);
+/// `options` are those of its first sender, and `per_thread` is as in CombinerShape.
+caf::behavior combiner_actor(caf::event_based_actor* self, std::uint32_t end, std::uint32_t per_thread, TaskActorOptions options);
 
 }  // namespace weir
 

@@ -8,10 +8,11 @@
 namespace weir {
 namespace {
 
-// After sending, a combiner collects for several times as long as the receivers need to wake up. That bounds the overhead under a
+// A combiner collects for several times as long as its last elements have cost on its share of a thread. That bounds the overhead under a
 // moderate load, and does not delay a rare record.
-constexpr std::int64_t kPausePerElementNs = 100'000;
-constexpr std::int64_t kLongestCombinerPauseNs = 50'000'000;
+constexpr std::int64_t kPausePerElementNs = 25'000;
+constexpr std::int64_t kLongestCombinerPauseNs = 500'000'000;
+constexpr std::int64_t kPausesUntilQuiet = 8;
 
 CreditOptions combiner_credit(const JobSettings& settings) {
   CreditOptions credit = settings.credit;
@@ -37,6 +38,7 @@ Combiner::Combiner(const CombinerShape& shape, const JobSettings& settings, Effe
                 effects_.send(receiver, std::move(element));
               }),
       batch_records_(combiner_credit(settings).initial_batch()),
+      pause_per_element_ns_(kPausePerElementNs * std::max(1U, shape.per_thread)),
       may_isolate_(settings.isolating) {
   gate_.let_watermark_fall();
   // Few senders need larger windows to have enough records for each receiver.
@@ -47,19 +49,32 @@ Combiner::Combiner(const CombinerShape& shape, const JobSettings& settings, Effe
 std::optional<std::int64_t> Combiner::run(std::int64_t now_ns) {
   const InputGate::Accepts accepts = [](std::uint32_t) { return true; };
   for (GateEvent event = gate_.next(accepts); event.kind != GateEvent::Kind::None; event = gate_.next(accepts)) take(std::move(event));
-  if (!output_.blocked()) {
-    const std::int64_t blocked_ns = now_ns - std::exchange(blocked_since_ns_, std::nullopt).value_or(now_ns);
-    if (unpaid_records_ == 0 && !watermark_) return std::nullopt;
-    const auto lacks_credit = [](const Sender& sender) { return sender.unpaid >= sender.window.issued(); };
-    if (now_ns < pause_until_ns_ && std::ranges::none_of(senders_, lacks_credit)) return pause_until_ns_;
+  const std::int64_t blocked_ns = now_ns - blocked_since_ns_.value_or(now_ns);
+  if (!pause_until_ns_ && (records_ > 0 || watermark_)) pause_until_ns_ = now_ns + pause_ns(now_ns);
+  if (pause_until_ns_ && !output_.blocked() && (now_ns >= *pause_until_ns_ || is_full())) {
     sent_ = 0;
     send_held();
     grant_credit(blocked_ns);
-    pause_until_ns_ = now_ns + std::min(static_cast<std::int64_t>(sent_) * kPausePerElementNs, kLongestCombinerPauseNs);
-    if (!output_.blocked()) return std::nullopt;
+    records_ = 0;
+    sent_at_ns_ = now_ns;
+    pause_until_ns_.reset();
+    blocked_since_ns_.reset();
+  } else if (!is_full()) {
+    grant_credit(blocked_ns);
   }
-  if (!blocked_since_ns_) blocked_since_ns_ = now_ns;
-  return std::nullopt;
+  blocked_since_ns_ = output_.blocked() ? std::optional(blocked_since_ns_.value_or(now_ns)) : std::nullopt;
+  return output_.blocked() ? std::nullopt : pause_until_ns_;
+}
+
+bool Combiner::is_full() const {
+  std::size_t room = 0;
+  for (const Sender& sender : senders_) room += std::size_t{sender.window.window()} * batch_records_;
+  return records_ >= std::min(room, kFragmentRecords * output_.channels());
+}
+
+std::int64_t Combiner::pause_ns(std::int64_t now_ns) const {
+  const std::int64_t pause = std::min(static_cast<std::int64_t>(sent_) * pause_per_element_ns_, kLongestCombinerPauseNs);
+  return now_ns - sent_at_ns_ > kPausesUntilQuiet * pause ? 0 : pause;
 }
 
 std::optional<std::uint32_t> Combiner::blocking_receiver() const {
@@ -70,7 +85,7 @@ void Combiner::take(GateEvent event) {
   switch (event.kind) {
     case GateEvent::Kind::Batch:
       ++senders_[event.channel].unpaid;
-      unpaid_records_ += event.batch->size();
+      records_ += event.batch->size();
       return held_.push_back(std::move(event.batch));
     case GateEvent::Kind::Watermark: return hold({event.time, event.read_ns, gate_.listing()});
     case GateEvent::Kind::Idle:
@@ -124,10 +139,9 @@ void Combiner::grant_credit(std::int64_t spent_ns) {
   for (std::uint32_t index = 0; index < senders_.size(); ++index) {
     Grant sum{0, batch_records_};
     for (Sender& sender = senders_[index]; sender.unpaid > 0; --sender.unpaid)
-      sum.credits += sender.window.consumed(unpaid_records_, spent_ns, turn).credits;
+      sum.credits += sender.window.consumed(records_, spent_ns, turn).credits;
     if (sum.credits > 0) effects_.grant(index, sum);
   }
-  unpaid_records_ = 0;
 }
 
 }  // namespace weir

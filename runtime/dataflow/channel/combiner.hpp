@@ -4,10 +4,11 @@
 //
 //   sender --(RoutedBatch)--> combiner --> each receiver
 //
-// Credit. Senders get credit when their batches are divided, and nothing is divided while a fragment waits for a receiver's credit.
+// Credit. A combiner grants credit until it holds a window of full batches for each sender. It divides them after a pause, or when it is
+// full, but not while an earlier fragment waits for credit.
 //
 // Checkpoints. A combiner has no state. When all senders have brought a barrier or ended, it sends all that it holds, even without credit,
-// so a barrier never waits here. The receivers align or overtake as usual. The senders get no credit until that debt is repaid.
+// so a barrier never waits here. The receivers align or overtake as usual. Those records count as held until that debt is repaid.
 //
 // Pure, and not thread-safe.
 #pragma once
@@ -21,7 +22,8 @@ namespace weir {
 struct CombinerShape {
   std::uint32_t senders = 1;
   std::uint32_t receivers = 1;
-  bool idle_together = false;  // the senders, as in Vertex
+  bool idle_together = false;    // the senders, as in Vertex
+  std::uint32_t per_thread = 1;  // combiners in this process, weighted by the cost of their channels
 };
 
 class Combiner {
@@ -49,6 +51,8 @@ class Combiner {
 
   void take(GateEvent event);
   void hold(const Watermark& watermark);
+  std::int64_t pause_ns(std::int64_t now_ns) const;
+  bool is_full() const;
   void send_held();
   void grant_credit(std::int64_t spent_ns);
 
@@ -59,10 +63,12 @@ class Combiner {
   std::vector<BatchPtr> held_;          // each a RoutedBatch
   std::optional<Watermark> watermark_;  // follows them
   EventTime time_ = EventTime::min();   // of the latest watermark
-  std::size_t unpaid_records_ = 0;
-  std::uint32_t batch_records_;  // the size that the receivers of the latest records want
-  std::size_t sent_ = 0;         // elements since the last pause began
-  std::int64_t pause_until_ns_ = 0;
+  std::size_t records_ = 0;             // in this pause
+  std::uint32_t batch_records_;         // the size that the receivers of the latest records want
+  std::size_t sent_ = 0;                // elements since the last pause ended
+  std::int64_t pause_per_element_ns_;
+  std::int64_t sent_at_ns_ = 0;
+  std::optional<std::int64_t> pause_until_ns_;
   std::optional<std::int64_t> blocked_since_ns_;
   bool may_isolate_;
   bool is_idle_ = false;

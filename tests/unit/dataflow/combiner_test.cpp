@@ -56,14 +56,13 @@ TEST_CASE("a receiver gets one batch and one watermark for a group of senders") 
   CHECK(pair.run() == "77 w5 ");
 }
 
-TEST_CASE("a barrier leaves a combiner without credit, and the senders wait until the debt is repaid") {
+TEST_CASE("a barrier leaves a combiner without credit, and later records wait until the debt is repaid") {
   CombinedPair pair;
   for (const int record : {1, 2, 3, 4}) {
     pair.send(0, record);
     CHECK(pair.run().empty() == (record > 2));
   }
   CHECK(pair.combiner.blocking_receiver() == 0);
-  pair.credits = 0;
   pair.combiner.on_element(0, Barrier{1});
   pair.send(0, 5);
   CHECK(pair.run().empty());
@@ -71,9 +70,20 @@ TEST_CASE("a barrier leaves a combiner without credit, and the senders wait unti
   CHECK(pair.run() == "3 4 barrier ");
   pair.combiner.on_grant(0, {1, 4});
   CHECK(pair.run().empty());
-  CHECK(pair.credits == 0);
   pair.combiner.on_grant(0, {2, 4});
   CHECK(pair.run() == "5 ");
+}
+
+TEST_CASE("checkpoints do not let a sender flood a receiver that grants nothing") {
+  CombinedPair pair;
+  pair.credits = CreditOptions().initial_window();
+  for (CheckpointId checkpoint = 1; pair.credits > 0; ++checkpoint) {
+    REQUIRE(checkpoint < 100);
+    --pair.credits;
+    pair.send(0, 1);
+    for (const std::uint32_t sender : {0U, 1U}) pair.combiner.on_element(sender, Barrier{checkpoint});
+    CHECK(pair.run() == "1 barrier ");
+  }
 }
 
 TEST_CASE("a sender that wakes up behind its group holds the watermark again") {
