@@ -17,6 +17,7 @@ constexpr std::size_t kMostInVain = 8;            // fetches; a new message may 
 constexpr Duration kLeaderTimeout{2'000};         // also bounds the time to stop the task
 constexpr Duration kFetchSilence{30'000};         // as long as the broker may take for any request
 constexpr Duration kLongPoll{100};                // a partition that is added meanwhile waits for its end
+constexpr Duration kLeastFetchPeriod{8};          // of a reader that has caught up; a fetch costs as much as hundreds of messages
 constexpr Duration kShortPoll{25};                // between two fetches of partitions without messages, while another one is full
 
 std::size_t cost_of(const FetchedPartition& fetched) { return fetched.bytes.size + kFeedCost; }
@@ -209,6 +210,7 @@ void DirectFetcher::fetch_from(const TcpAddress& address, Feeds& feeds) {
                        .committed_only = setting_of(cluster_, "isolation.level", "") != "read_uncommitted"};
   std::optional<BrokerConnection> connection;
   for (Feeds wanted; !(wanted = await_room(feeds, request)).empty();) {
+    const auto next_fetch = std::chrono::steady_clock::now() + kLeastFetchPeriod;
     FetchAnswer answer;
     try {
       if (!connection) connection.emplace(cluster_, address, BrokerConnection::WaitLimits{stop_, kFetchSilence});
@@ -219,11 +221,12 @@ void DirectFetcher::fetch_from(const TcpAddress& address, Feeds& feeds) {
       connection.reset();
       answer.partitions.resize(wanted.size());
     }
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     for (std::size_t i = 0; i < answer.partitions.size(); ++i) wanted[i]->add(std::move(answer.partitions[i]));
     std::ranges::stable_sort(feeds, std::greater(), &Feed::starved_for);
     // The first one gets a batch of any size. If it does not, the same fetch would be repeated for ever.
     if (!answer.partitions.empty() && wanted.front()->starved_for > feeds.size() + kMostInVain) wanted.front()->add({});
+    changed_.wait_until(lock, next_fetch, [&] { return stopping_ || std::ranges::any_of(feeds, &Feed::is_behind); });
   }
 }
 
