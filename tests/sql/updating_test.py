@@ -77,7 +77,7 @@ class Updating(WeirTest):
         self.reference.execute(f"CREATE TABLE {name} ({COLUMNS})")
         self.reference.executemany(f"INSERT INTO {name} VALUES (:id, :k, :x, :y, :d, :s)", rows.values())
 
-    def check(self, queries, prelude="", results=None):
+    def check(self, queries, prelude="", results=None, rate=1500):
         text, wanted = prelude + self.tables, Counter()
         for number, query in enumerate(queries):
             text += (
@@ -90,7 +90,7 @@ class Updating(WeirTest):
         modes = {
             "straight": lambda run: run.weir(WEIR, 4),
             "unspilled": lambda run: run.weir(WEIR, 1, "--state", "disk", "--state-scratch", "scratch"),
-            "killed": lambda run: run.killed_at_length(WEIR, self.chance, 1500, (0.4, 0.8)),
+            "killed": lambda run: run.killed_at_length(WEIR, self.chance, rate, (0.4, 0.8)),
         }
         for mode, start in modes.items():
             run = Run(self.folder / "updating.sql", self.folder / mode)
@@ -120,6 +120,13 @@ class Updating(WeirTest):
         median = "SELECT k, CAST(2 * PERCENTILE(x, 0.5) AS BIGINT) FROM a WHERE k >= 0 GROUP BY k"
         medians = [(key, int(2 * statistics.median(x for _, k, x in rows if k == key and x is not None))) for key in (0, 1)]
         self.check([*WINDOWS, median], results={median: medians, WINDOWS[1]: [(row[0], 2) for row in rows]})
+
+    def test_small_groups_keep_their_values_after_a_long_pause(self):
+        rows = [{"id": i, "k": i % 70_000, "x": self.chance.randrange(3)} for i in range(120_000)]
+        self.add_table("a", [{"op": "c", "after": row} for row in rows] + [{"op": "d", "before": row} for row in rows[40_000:60_000]])
+        self.reference.execute("CREATE TABLE a (k, x)")
+        self.reference.executemany("INSERT INTO a VALUES (:k, :x)", rows[:40_000] + rows[60_000:])
+        self.check(["SELECT SUM(n), SUM(m) FROM (SELECT COUNT(DISTINCT x) AS n, MAX(x) AS m FROM a GROUP BY k)"], rate=100_000)
 
     def changes_of(self, query, prelude=""):
         script = f"{prelude}{self.tables} CREATE TABLE o WITH ('connector' = 'print') AS {query};"

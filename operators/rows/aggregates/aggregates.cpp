@@ -80,6 +80,8 @@ void Aggregates::renumber(std::span<const std::uint32_t> numbers) {
   }
 }
 
+bool Aggregates::has_hosted_bags() const { return std::ranges::count(bag_kinds_, BagKind::Hosted) > 0; }
+
 std::unique_ptr<Bags> Aggregates::make_bags() const { return has_bags() ? std::make_unique<Bags>(bag_kinds_) : nullptr; }
 
 bool Aggregates::commutes() const {

@@ -38,6 +38,7 @@ class Aggregates {
   /// The size of a group's cells; a multiple of 8.
   std::size_t cell_bytes() const { return cell_bytes_; }
   bool has_bags() const { return !bag_kinds_.empty(); }
+  bool has_hosted_bags() const;
   /// Returns null if no call needs a bag.
   std::unique_ptr<Bags> make_bags() const;
   std::span<const Lane> lanes() const { return lanes_; }

@@ -28,7 +28,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    GroupTable::Options table{.key = spec_.key_fields(), .moves_large_sets = true};
+    GroupTable::Options table{.key = spec_.key_fields(), .moves_large_sets = true, .packs_small_bags = true};
     if (options_.time_to_live) {
       context.state().setting("time to live", std::to_string(options_.time_to_live->count()) + " ms",
                               "the new TTL counts from each group's last update");
@@ -88,6 +88,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
   std::size_t places(std::uint32_t /*input*/) override { return table_->groups().slots(); }
 
   CurrentRow row_at(std::uint32_t /*input*/, std::size_t place) override {
+    table_->pack_oldest();
     const auto slot = static_cast<Slot>(place);
     if (!table_->groups().is_live(slot) || !has_emitted(table_->look(slot))) return {};
     const Group group = table_->look(slot);
@@ -232,6 +233,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
   Progress release_withheld() {
     std::vector<std::string_view> keys;
     groups_.clear();
+    table_->pack_oldest();
     withheld_.wake_some(0);
     for (const std::size_t most = context().batch_records(); groups_.size() < most;) {
       const Slot slot = withheld_.take_due(0);
@@ -258,6 +260,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
     for (; budget > 0; --budget) {
       const Slot slot = expiry_.take_due(now);
       if (slot == kNoSlot) return Progress::Done;
+      table_->pack_oldest();
       const std::int64_t due = expiry_of(head_of(table_->look(slot)));
       if (due <= now) table_->erase(slot);
       else expiry_.set(slot, due);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/hash.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/premises.hpp>
@@ -22,6 +23,7 @@ namespace {
 
 constexpr std::size_t kPieceBytes = std::size_t{256} * 1024;  // half a chunk of a checkpoint
 constexpr std::size_t kPieceCostBytes = 64;                   // the overhead of an entry besides its value
+constexpr std::size_t kMostPackedBytes = 128;                 // of bags; the objects of smaller ones are mostly overhead
 constexpr std::size_t kHeadWords = sizeof(GroupHead) / sizeof(std::int64_t);
 
 std::size_t typical_key_bytes(const Fields& key) {
@@ -62,6 +64,7 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
       has_bags_(aggregates.has_bags()),
       may_page_(context.state().scope().disk != nullptr),
       saves_bags_(has_bags_ && (context.state().scope().checkpointed || may_page_)),
+      packs_bags_(options.packs_small_bags && has_bags_ && !may_page_ && !aggregates.has_hosted_bags()),
       next_number_(static_cast<std::uint32_t>(aggregates.size())) {
   const auto notifying = [this](auto hook) {
     return [this, hook = std::move(hook)](const RowTable& table, Slot slot) {
@@ -186,6 +189,7 @@ void GroupTable::take_restored() {
   for (const Slot slot : take(restored_)) {
     if (!same_cells && groups_->is_live(slot)) convert_cells(slot, sources);
     if (has_bags_ && !may_page_) load_bags(slot);
+    pack_oldest();
   }
   if (!same_cells) groups_->note_rewritten();
 }
@@ -232,6 +236,9 @@ std::pair<Slot, bool> GroupTable::find_or_add(const RowKey& key) {
   if (is_new && has_bags_) {
     if (slot >= kept_.size()) kept_.resize(std::size_t{slot} + 1);
     kept_[slot] = {aggregates_.make_bags()};
+    if (packs_bags_) unpacked_.push_back(slot);
+  } else if (packs_bags_ && most_unpacked_ < size() && !kept_[slot].bags) {
+    ++most_unpacked_;
   }
   return {slot, is_new};
 }
@@ -256,6 +263,7 @@ RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) const {
 
 /// If the bags already contain the earlier pieces, only the new ones are replayed.
 void GroupTable::load_bags(Slot slot) const {
+  if (packs_bags_) unpacked_.push_back(slot);
   Kept& kept = kept_[slot];
   const Slot first = groups_->is_live(slot) ? values_->find(piece_key(slot, 0)) : kNoSlot;
   if (first == kNoSlot) {
@@ -286,6 +294,24 @@ void GroupTable::save_edited(CheckpointId checkpoint) {
   for (const Slot slot : take(edited_)) {
     if (kept_[slot].bags && kept_[slot].bags->changed()) save_bags(slot, checkpoint);
   }
+}
+
+void GroupTable::pack_oldest() {
+  for (; unpacked_.size() > most_unpacked_; unpacked_.pop_front()) pack_if_small(unpacked_.front());
+}
+
+/// A task that catches up reloads bags whose first piece begins differently. No checkpoint is under way, so a hash marks the difference.
+void GroupTable::pack_if_small(Slot slot) {
+  Kept& kept = kept_[slot];
+  if (!kept.bags || kept.bags->bytes() > kMostPackedBytes) return;
+  if (kept.bags->changed()) {
+    erase_pieces(slot);
+    std::string all(sizeof(CheckpointId), '\0');
+    kept.bags->write_all(aggregates_.lanes(), all);
+    store_cell<CheckpointId>(all.data(), hash_bytes(all));
+    add_pieces(slot, all);
+  }
+  kept = {};
 }
 
 void GroupTable::save_bags(Slot slot, CheckpointId checkpoint) {

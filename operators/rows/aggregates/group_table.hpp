@@ -3,7 +3,8 @@
 //
 //   "groups"       key -> rows time time cell*          int64s; the cells are those of cell_aggregators.cpp
 //   "values"       key 0 -> checkpoint piece            4 bytes after the group's key number the pieces of its journal (bags.hpp). When the
-//                  key n -> piece                       pieces outgrow the bags they are rewritten; `checkpoint`, 8 bytes, says when
+//                  key n -> piece                       pieces outgrow the bags they are rewritten; `checkpoint`, 8 bytes, says when,
+//                                                       or is a hash of small bags that were written between checkpoints
 //   "aggregates"   the identity and shape of each call, the offset of its cell, and the number of its lanes
 //
 // The calls may therefore differ from the stored ones. Each takes over the state of the stored call with the same identity and shape, or
@@ -13,6 +14,7 @@
 #pragma once
 
 #include <array>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -67,6 +69,7 @@ class GroupTable {
     std::function<RowTable::Due(const GroupHead&)> due = {};
     std::string form = {};
     bool moves_large_sets = false;  // on disk, to LargeSets; groups must then not be merged
+    bool packs_small_bags = false;  // pack_oldest() may free bags, and keep only their journals
   };
 
   /// Declares the state. The context and the aggregates must outlive the table.
@@ -82,10 +85,13 @@ class GroupTable {
   const RowTable& groups() const { return *groups_; }
   /// Call it at the start of each batch.
   void prefetch(std::span<const RowKey> keys) {
+    pack_oldest();
     if (large_sets_) prepare_large_sets(keys);
     groups_->prefetch(keys);
     if (values_->is_on_disk()) fetch_pieces(keys);
   }
+  /// Invalidates all Groups, as prefetch() does. Call it between the steps of a scan.
+  void pack_oldest();
   /// Also returns whether the group is new. A group keeps its slot until it is erased.
   std::pair<Slot, bool> find_or_add(const RowKey& key);
   void erase(Slot slot);
@@ -115,7 +121,7 @@ class GroupTable {
   };
 
   Group group_at(char* value, Slot slot) const { return {value + sizeof(GroupHead), has_bags_ ? bags_of(slot) : nullptr}; }
-  /// With state on disk, bags are loaded on first use.
+  /// Bags that are on disk or packed are loaded on first use.
   Bags* bags_of(Slot slot) const {
     if (!kept_[slot].bags) [[unlikely]]
       load_bags(slot);
@@ -128,6 +134,7 @@ class GroupTable {
   void take_restored_sets();
   void prepare_edit(Slot slot);
   void save_edited(CheckpointId checkpoint);
+  void pack_if_small(Slot slot);
   static void note(Slot slot, SlotList& list);
   static std::vector<Slot> take(SlotList& list);
 
@@ -144,6 +151,7 @@ class GroupTable {
   const bool has_bags_;
   const bool may_page_;
   const bool saves_bags_;
+  const bool packs_bags_;
   RowTable* groups_ = nullptr;
   RowTable* values_ = nullptr;
   std::unique_ptr<LargeSets> large_sets_;
@@ -156,6 +164,9 @@ class GroupTable {
   SlotList restored_;               // slots that a restore has written or erased since the last catch_up()
   SlotList edited_;                 // slots edited since the last snapshot
   mutable std::string bytes_;
+
+  mutable std::deque<Slot> unpacked_;   // slots whose bags were made or loaded, oldest first
+  std::size_t most_unpacked_ = 16'384;  // grows whenever a packed group gets a row, so groups in use stay unpacked
 };
 
 }  // namespace weir::rows
