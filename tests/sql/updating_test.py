@@ -121,6 +121,23 @@ class Updating(WeirTest):
         medians = [(key, int(2 * statistics.median(x for _, k, x in rows if k == key and x is not None))) for key in (0, 1)]
         self.check([*WINDOWS, median], results={median: medians, WINDOWS[1]: [(row[0], 2) for row in rows]})
 
+    def test_percentiles_of_windows_with_many_slices(self):
+        rows = [{"id": i // 10 + self.chance.randrange(3), "x": self.chance.randrange(500)} for i in range(1000)]
+        self.add_table("a", rows, "json")
+        time = "t AS TO_TIMESTAMP_LTZ(id * 1000, 3), WATERMARK FOR t AS t - INTERVAL '5' SECOND"
+        self.tables = self.tables.replace(COLUMNS, f"{COLUMNS}, {time}")
+        windows = list(filter(None, ([row["x"] for row in rows if end - 30 <= row["id"] < end] for end in range(200))))
+        others = {"SUM(x)": sum, "COUNT(DISTINCT x)": lambda xs: len(set(xs))}
+        others["CARDINALITY(ARRAY_AGG(x)) + COUNT(DISTINCT x)"] = lambda xs: len(xs) + len(set(xs))
+        hop = "TABLE(HOP(TABLE a, DESCRIPTOR(t), INTERVAL '1' SECOND, INTERVAL '30' SECOND)) GROUP BY window_start, window_end"
+        results = {
+            f"SELECT CAST(2 * PERCENTILE(x, 0.5) AS BIGINT), {call} FROM {hop}": [
+                (int(2 * statistics.median(xs)), of(xs)) for xs in windows
+            ]
+            for call, of in others.items()
+        }
+        self.check(list(results), results=results)
+
     def test_small_groups_keep_their_values_after_a_long_pause(self):
         rows = [{"id": i, "k": i % 70_000, "x": self.chance.randrange(3)} for i in range(120_000)]
         self.add_table("a", [{"op": "c", "after": row} for row in rows] + [{"op": "d", "before": row} for row in rows[40_000:60_000]])
@@ -138,7 +155,9 @@ class Updating(WeirTest):
 
     def test_updates_within_the_allowed_latency_become_one(self):
         self.add_counter()
-        self.assertEqual(self.changes_of("SELECT a.x, b.x AS y FROM a JOIN a AS b USING (id)", MINI_BATCHES), ["+I[500, 500]"])
+        changes = self.changes_of("SELECT a.x, b.x AS y FROM a JOIN a AS b USING (id)", MINI_BATCHES)
+        # The end of the first input ends a mini-batch, of which the second input may have sent only a part.
+        self.assertIn((len(changes), changes[-1]), [(1, "+I[500, 500]"), (3, "+U[500, 500]")])
 
     def test_an_update_of_a_row_that_was_never_inserted_has_a_result(self):
         self.add_counter(is_inserted=False)

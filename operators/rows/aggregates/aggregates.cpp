@@ -53,6 +53,7 @@ void Aggregates::place(std::size_t call) {
     aggregator.lane.bag = static_cast<std::uint32_t>(bag_kinds_.size());
     lanes_.push_back(aggregator.lane);
     bag_kinds_.push_back(*aggregator.needs.bag);
+    has_only_sorted_bags_ &= aggregator.needs.bag == BagKind::Sorted;
   }
   parts_.push_back({aggregator.call.identity, aggregator.needs.shape, static_cast<std::uint32_t>(aggregator.offset),
                     static_cast<std::uint32_t>(aggregator.needs.cell_bytes)});
@@ -88,14 +89,17 @@ bool Aggregates::commutes() const {
   return !has_bags() && std::ranges::all_of(aggregators_, [](const auto& aggregator) { return aggregator->needs.commutes; });
 }
 
-bool Aggregates::commutes_but_for_distinct() const {
-  return std::ranges::all_of(aggregators_, [](const auto& one) { return one->call.distinct || (one->needs.commutes && !one->needs.bag); });
+bool Aggregates::commutes_but_for_values() const {
+  return std::ranges::all_of(aggregators_,
+                             [this](const auto& one) { return keeps_values(*one) || (one->needs.commutes && !one->needs.bag); });
 }
 
-bool Aggregates::distinct_slides() const {
-  return !gates_.empty() && std::ranges::all_of(aggregators_, [](const auto& one) {
+bool Aggregates::values_slide() const {
+  const auto can_retract = [](const auto& one) {
     return !one->call.distinct || (one->needs.commutes && one->call.kind <= AggregateKind::Avg);
-  });
+  };
+  return std::ranges::any_of(aggregators_, [this](const auto& one) { return keeps_values(*one); }) &&
+         std::ranges::all_of(aggregators_, can_retract);
 }
 
 void Aggregates::add(const WeightedRows& rows) {
@@ -208,23 +212,34 @@ void Aggregates::add_fresh(const Gate& gate, const WeightedRows& rows, Sign sign
 }
 
 void Aggregates::merge(Group to, Group from) {
-  merge_but_for_distinct(to, from);
-  for (const Gate& gate : gates_) merge_gate(gate, to, from);
-}
-
-void Aggregates::merge_but_for_distinct(Group to, Group from) {
   for (const auto& aggregator : aggregators_) {
     if (!aggregator->call.distinct) aggregator->merge(to, from);
   }
+  for (const Gate& gate : gates_) merge_gate(gate, to, from);
 }
 
-void Aggregates::merge_distinct_cells(Group to, Group from) {
+void Aggregates::merge_but_for_values(Group to, Group from) {
   for (const auto& aggregator : aggregators_) {
-    if (aggregator->call.distinct) aggregator->merge(to, from);
+    if (!keeps_values(*aggregator)) aggregator->merge(to, from);
   }
 }
 
-void Aggregates::slide_distinct(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign) {
+Group Aggregates::lend_values(Group to, Group from) {
+  for (const auto& aggregator : aggregators_) {
+    if (aggregator->call.distinct) aggregator->merge(to, from);
+    else if (slides_bag(*aggregator)) to.bags = from.bags;
+  }
+  return to;
+}
+
+void Aggregates::slide_values(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign) {
+  for (const auto& aggregator : aggregators_) {
+    if (!slides_bag(*aggregator)) continue;
+    Bag& all = total.bags->at(aggregator->lane);
+    slice.bags->at(aggregator->lane).for_each([&](std::string_view value, std::int64_t count, std::uint32_t) {
+      all.change(value, sign * count, 0);
+    });
+  }
   for (const Gate& gate : gates_) {
     std::vector<std::string_view> crossing;  // the values that enter or leave the total
     bits_.clear();

@@ -49,10 +49,11 @@ class Aggregates {
   void use(LargeSets& sets) { large_sets_ = &sets; }
   /// Returns true if all calls use only cells, and their results do not depend on the order of adding and merging.
   bool commutes() const;
-  /// The same, ignoring the calls with DISTINCT.
-  bool commutes_but_for_distinct() const;
-  /// Returns true if there are calls with DISTINCT, and all of them can retract a value exactly: counts, and exact sums and averages.
-  bool distinct_slides() const;
+  /// The same, ignoring the calls that keep a set of values: those with DISTINCT, and those with a sorted bag, such as PERCENTILE, if no call has another kind of bag.
+  bool commutes_but_for_values() const;
+  /// Returns true if there are such calls, and all of them can retract a value exactly. With DISTINCT, these are counts, and exact sums and
+  /// averages.
+  bool values_slide() const;
 
   const std::vector<Part>& parts() const { return parts_; }
   /// Assigns a new number to each part. Call it before any journal is written.
@@ -61,12 +62,13 @@ class Aggregates {
   /// The weights are the rows' signs, or 0 for rows to skip.
   void add(const WeightedRows& rows);
   void merge(Group to, Group from);
-  void merge_but_for_distinct(Group to, Group from);
+  void merge_but_for_values(Group to, Group from);
 
-  /// These two require distinct_slides(). The first adds the distinct values of a slice to the cells of `total`, or retracts them.
+  /// These two require values_slide(). The first adds the values of a slice to `total`, or retracts them.
   /// `slices_with` has one entry per call, which counts the slices that contain each value.
-  void slide_distinct(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign);
-  void merge_distinct_cells(Group to, Group from);
+  void slide_values(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign);
+  /// Returns `to` with the results that `from` has for those calls. It borrows the sorted bags.
+  Group lend_values(Group to, Group from);
 
   /// Appends the result of each group to the vector of each call.
   void append_results(std::span<const Group> groups, std::span<Vector> out);
@@ -83,6 +85,8 @@ class Aggregates {
   };
 
   void place(std::size_t call);
+  bool slides_bag(const Aggregator& one) const { return has_only_sorted_bags_ && one.needs.bag; }
+  bool keeps_values(const Aggregator& one) const { return one.call.distinct || slides_bag(one); }
   std::span<const Sign> weigh(const AggregateCall& call, const WeightedRows& rows);
   void hash_values(const Gate& gate, const WeightedRows& rows);
   void add_marked(const Gate& gate, const WeightedRows& rows);
@@ -102,6 +106,7 @@ class Aggregates {
   std::vector<Lane> lanes_;  // the lanes of one bag are adjacent
   std::vector<Part> parts_;
   std::size_t cell_bytes_ = 0;
+  bool has_only_sorted_bags_ = true;  // apart from those of DISTINCT
   LargeSets* large_sets_ = nullptr;
 
   // Scratch space for add(), with one entry per row.

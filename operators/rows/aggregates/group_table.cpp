@@ -53,9 +53,9 @@ void merge_groups(Aggregates& aggregates, Group to, Group from) {
   aggregates.merge(to, from);
 }
 
-void merge_groups_but_for_distinct(Aggregates& aggregates, Group to, Group from) {
+void merge_groups_but_for_values(Aggregates& aggregates, Group to, Group from) {
   head_of(to).rows += head_of(from).rows;
-  aggregates.merge_but_for_distinct(to, from);
+  aggregates.merge_but_for_values(to, from);
 }
 
 GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options options)

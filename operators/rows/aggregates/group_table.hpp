@@ -53,7 +53,7 @@ class SpareGroups {
 
 /// Merges both the aggregates and the row counts.
 void merge_groups(Aggregates& aggregates, Group to, Group from);
-void merge_groups_but_for_distinct(Aggregates& aggregates, Group to, Group from);
+void merge_groups_but_for_values(Aggregates& aggregates, Group to, Group from);
 
 struct StoredAggregates;
 

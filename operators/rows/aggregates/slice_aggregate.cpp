@@ -1,10 +1,10 @@
 // TUMBLE, HOP and CUMULATE by slicing: each row is aggregated into exactly one slice. For TUMBLE a slice is a window, and has its own
 // timer. For HOP and CUMULATE the slices of a key form a chain, whose first slice holds the timer for the key's next window. HOP merges the
-// slices of each window, using SlidingTotal and SlidingDistinct if there are many. CUMULATE merges them into the first slice.
+// slices of each window, using SlidingTotal and SlidingValues if there are many. CUMULATE merges them into the first slice.
 #include <unordered_map>
 
-#include <weir/rows/sliding_distinct.hpp>
 #include <weir/rows/sliding_total.hpp>
+#include <weir/rows/sliding_values.hpp>
 #include <weir/rows/window_operator_base.hpp>
 
 namespace weir::rows {
@@ -15,8 +15,8 @@ class SliceAggregate final : public WindowOperatorBase {
   explicit SliceAggregate(WindowAggregateSpec spec)
       : WindowOperatorBase(std::move(spec)),
         is_chained_(windows().kind == Windows::Kind::Hop || windows().kind == Windows::Kind::Cumulate),
-        slides_distinct_(has_many_slices() && aggregates().distinct_slides()),
-        slides_far_(has_many_slices() && (slides_distinct_ ? aggregates().commutes_but_for_distinct() : aggregates().commutes())),
+        slides_values_(has_many_slices() && aggregates().values_slide()),
+        slides_far_(has_many_slices() && (slides_values_ ? aggregates().commutes_but_for_values() : aggregates().commutes())),
         spare_(aggregates()) {}
 
  private:
@@ -54,12 +54,12 @@ class SliceAggregate final : public WindowOperatorBase {
     const auto [slot, is_new] = table().find_or_add(key);
     if (is_new) begin_slice(slot, slice, is_chained_ ? windows().first_from(std::max(slice, open)) : slice);
     if (slides_far_ && slice < open) totals_.erase(chains_.of_group(slot));
-    if (slides_distinct_ && slice < open) take_out_distinct(slice, slot);
+    if (slides_values_ && slice < open) take_out_values(slice, slot);
     return table().edit(slot);
   }
 
-  void take_out_distinct(std::int64_t slice, Slot slot) {
-    if (const auto found = distincts_.find(chains_.of_group(slot)); found != distincts_.end()) found->second.take_out(slice, slot);
+  void take_out_values(std::int64_t slice, Slot slot) {
+    if (const auto found = values_.find(chains_.of_group(slot)); found != values_.end()) found->second.take_out(slice, slot);
   }
 
   std::int64_t first_slice_with(std::int64_t slice) const { return windows().start_of(slice) + windows().step_ms; }
@@ -93,12 +93,12 @@ class SliceAggregate final : public WindowOperatorBase {
     const Group total = windows().kind == Windows::Kind::Hop ? merge_window(id, end) : merge_into_first(id, end);
     send(total, chain.begin()->second, start, end);
     for (; !chain.empty() && windows().last_with(chain.begin()->first) <= end; chain.erase(chain.begin())) {
-      if (slides_distinct_) take_out_distinct(chain.begin()->first, chain.begin()->second);
+      if (slides_values_) take_out_values(chain.begin()->first, chain.begin()->second);
       table().erase(chain.begin()->second);
     }
     if (!chain.empty()) return set_due(chain.begin()->second, windows().first_from(std::max(chain.begin()->first, end + 1)));
     if (slides_far_) totals_.erase(id);
-    if (slides_distinct_) distincts_.erase(id);
+    if (slides_values_) values_.erase(id);
     chains_.release(id);
   }
 
@@ -106,10 +106,10 @@ class SliceAggregate final : public WindowOperatorBase {
     const KeyChains::Chain& chain = chains_[id];
     const auto behind = chain.upper_bound(end);
     if (std::next(chain.begin()) == behind) return table().look(chain.begin()->second);
-    const Group total = spare_.make(1).front();
+    Group total = spare_.make(1).front();
     const bool is_long = std::ssize(chain) >= kManySlices;
-    if (slides_distinct_ && is_long) distincts_.try_emplace(id, aggregates(), table()).first->second.merge_into(total, chain, end);
-    const auto merge = slides_distinct_ && is_long ? &merge_groups_but_for_distinct : &merge_groups;
+    if (slides_values_ && is_long) total = values_.try_emplace(id, aggregates(), table()).first->second.merge_into(total, chain, end);
+    const auto merge = slides_values_ && is_long ? &merge_groups_but_for_values : &merge_groups;
     if (slides_far_ && is_long) {
       totals_.try_emplace(id, aggregates(), table()).first->second.merge_into(total, chain, end);
     } else if (spec().newest_slice_first) {
@@ -140,7 +140,7 @@ class SliceAggregate final : public WindowOperatorBase {
   void forgetting(Slot slot, const GroupHead& head) override {
     if (!is_chained_) return;
     totals_.erase(chains_.of_group(slot));
-    distincts_.erase(chains_.of_group(slot));
+    values_.erase(chains_.of_group(slot));
     chains_.unlink(head.times[kSlice], slot);
   }
 
@@ -148,11 +148,11 @@ class SliceAggregate final : public WindowOperatorBase {
   RowTable::Due due(const GroupHead& head) const override { return head.times[kDue] == kNoTime ? RowTable::Due() : head.times[kDue]; }
 
   const bool is_chained_;
-  const bool slides_distinct_;
+  const bool slides_values_;
   const bool slides_far_;
   KeyChains chains_;  // the slices of each key, by end
   std::unordered_map<KeyChains::Id, SlidingTotal> totals_;
-  std::unordered_map<KeyChains::Id, SlidingDistinct> distincts_;
+  std::unordered_map<KeyChains::Id, SlidingValues> values_;
   SpareGroups spare_;
   // Scratch space for one batch.
   std::vector<Group> groups_;

@@ -2,7 +2,7 @@
 // however many windows contain it, using a queue made of two stacks. Slices before a split point are kept as suffix totals up to the split,
 // and later slices as one running total. When the older slices are used up, the split moves to the end.
 //
-// It serves one key, and only order-independent aggregates; DISTINCT is left to SlidingDistinct. It is not part of the checkpointed state,
+// It serves one key, and only order-independent aggregates; value sets are left to SlidingValues. It is not part of the checkpointed state,
 // and must be discarded when a slice that it has seen changes. Not thread-safe.
 #pragma once
 

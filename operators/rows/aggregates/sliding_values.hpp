@@ -1,8 +1,7 @@
-// Computes DISTINCT aggregates over the HOP windows of one key. Merging a window's slices would process each value once per window that
-// contains it. This class instead counts the slices that contain each value, so a value is processed only when its slice enters and when it
-// leaves.
+// Computes DISTINCT aggregates and percentiles over the HOP windows of one key. Merging a window's slices would process each value once per
+// window that contains it. This class keeps the window's values, so a value is processed only when its slice enters and when it leaves.
 //
-// Requires Aggregates::distinct_slides(). It is not part of the checkpointed state. Not thread-safe.
+// Requires Aggregates::values_slide(). It is not part of the checkpointed state. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +14,15 @@
 
 namespace weir::rows {
 
-class SlidingDistinct {
+class SlidingValues {
  public:
   /// Both arguments must outlive this object.
-  SlidingDistinct(Aggregates& aggregates, const GroupTable& table)
+  SlidingValues(Aggregates& aggregates, const GroupTable& table)
       : aggregates_(aggregates), table_(table), spare_(aggregates), total_(spare_.make(1).front()), slices_with_(aggregates.size()) {}
 
-  /// Merges into `total` the slices that end at or before `end`. `end` must increase from call to call.
-  void merge_into(Group total, const std::map<std::int64_t, Slot>& slices, std::int64_t end);
+  /// Merges into `total` the slices that end at or before `end`. `end` must increase from call to call. Returns `total`,
+  /// whose bags are valid until the next call of either function.
+  Group merge_into(Group total, const std::map<std::int64_t, Slot>& slices, std::int64_t end);
   /// Call it before a slice is changed or erased. If the slice still exists at the next merge_into(), it is counted again.
   void take_out(std::int64_t slice, Slot slot);
 
