@@ -7,6 +7,7 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/downstream.hpp>
+#include <weir/dataflow/growing_files.hpp>
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/line_parts.hpp>
 #include <weir/dataflow/operator_clock.hpp>
@@ -21,11 +22,10 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRequestAgain{500};        // retry interval for a checkpoint request that was dropped or aborted
-constexpr Duration kReportAgain{2000};        // interval of idleness reports, since machines may list different files
-constexpr Duration kCheckDemand{100};         // interval at which a waiting source checks a limit in another task
-constexpr std::uint32_t kOwnFingerprint = 2;  // any bit but the lowest, which is set in every fingerprint
-constexpr int kMostOpenings = 16;             // attempts to open a split that is renamed during each attempt
+constexpr Duration kRequestAgain{500};  // retry interval for a checkpoint request that was dropped or aborted
+constexpr Duration kReportAgain{2000};  // interval of idleness reports, since machines may list different files
+constexpr Duration kCheckDemand{100};   // interval at which a waiting source checks a limit in another task
+constexpr int kMostOpenings = 16;       // attempts to open a split that is renamed during each attempt
 
 /// A followed split is opened by name, and may be rotated during that call. In a cluster, the name is its only identity.
 bool has_just_lost_name(const SplitRecord& record, AnySource& source, const OperatorContext& context) {
@@ -176,9 +176,8 @@ void ReadSplits::show_figures() {
 
 void ReadSplits::report_idle() {
   Listing listing = task_splits_.idle_listing();
-  // Equal names do not prove that this task's files have not grown, so it gets its own fingerprint until a later scan covers the others.
   const bool may_grow = listing.exists() && task_splits_.may_grow();
-  if (may_grow) listing.fingerprint ^= kOwnFingerprint;
+  if (may_grow) listing.fingerprint = with_growing_files(listing.fingerprint);
   const bool is_newer = listing.fingerprint != reported_.fingerprint || listing.time >= reported_.time + (may_grow ? 1ms : kReportAgain);
   if (std::exchange(idle_, true) && !(listing.exists() && is_newer)) return;
   reported_ = listing;

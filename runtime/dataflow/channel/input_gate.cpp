@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <weir/dataflow/fragments.hpp>
+#include <weir/dataflow/growing_files.hpp>
 
 namespace weir {
 namespace {
@@ -286,11 +287,15 @@ Listing InputGate::listing() const {
   return newest;
 }
 
+/// A task without growing files covers by its names alone, so it must not stand for one that has found the same names and has such files.
 Listing InputGate::idle_listing() const {
+  const auto counts = [](const Channel& one) { return one.spec.one_to_one && one.idle && !one.ended && one.idle_listing.exists(); };
   Listing oldest;
   for (const Channel& channel : channels_) {
-    if (!channel.spec.one_to_one || !channel.idle || channel.ended || !channel.idle_listing.exists()) continue;
-    if (!oldest.exists() || channel.idle_listing.time < oldest.time) oldest = channel.idle_listing;
+    if (!counts(channel) || (oldest.exists() && channel.idle_listing.time >= oldest.time)) continue;
+    const std::uint32_t growing = with_growing_files(channel.idle_listing.fingerprint);
+    const auto may_grow = [&](const Channel& other) { return counts(other) && other.idle_listing.fingerprint == growing; };
+    if (may_grow(channel) || std::ranges::none_of(channels_, may_grow)) oldest = channel.idle_listing;
   }
   return oldest;
 }

@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include <weir/dataflow/combiner.hpp>
+#include <weir/dataflow/growing_files.hpp>
 #include <weir/dataflow/routed_batch.hpp>
 
 using namespace weir;
@@ -30,12 +31,14 @@ struct CombinedPair {
     } else if (const auto* watermark = std::get_if<Watermark>(&element)) {
       received += "w" + std::to_string(watermark->time.ms);
     } else {
+      if (const auto* idle = std::get_if<Idle>(&element)) idle_listing = idle->listing;
       received += std::holds_alternative<Barrier>(element) ? "barrier" : "other";
     }
     received += ' ';
   }
 
   std::string received;
+  Listing idle_listing;
   std::uint32_t credits = 0;
   std::int64_t now_ns = 0;
   Combiner combiner{{2, 2},
@@ -94,4 +97,14 @@ TEST_CASE("a sender that wakes up behind its group holds the watermark again") {
   pair.combiner.on_element(1, Watermark{EventTime{160}});
   pair.send(1, 170);
   CHECK(pair.run() == "w160 170 ");
+}
+
+TEST_CASE("a group is idle only as of the listing of its sender whose files may have grown") {
+  constexpr std::uint32_t kNames = 77;
+  CombinedPair pair;
+  pair.combiner.on_element(0, Idle{{kNames, {10}}});
+  pair.combiner.on_element(1, Idle{{with_growing_files(kNames), {20}}});
+  pair.run();
+  CHECK(pair.idle_listing.covers({kNames, {15}}));
+  CHECK_FALSE(pair.idle_listing.covers({kNames, {25}}));
 }
