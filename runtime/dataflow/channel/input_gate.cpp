@@ -237,6 +237,7 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
   }
   if (const auto* watermark = std::get_if<Watermark>(&element)) {
     channel.idle = false;
+    channel.others.reset();
     channel.listing = watermark->listing;
     if (watermark->time == EventTime::max()) channel.at_end_of_time = true;
     else channel.watermark = channel.may_fall ? watermark->time : std::max(channel.watermark, watermark->time);
@@ -262,20 +263,30 @@ std::optional<GateEvent> InputGate::become_idle(Channel& channel, const Idle& id
   const bool is_news = channel.spec.one_to_one && idle.listing != channel.idle_listing;
   channel.idle = true;
   channel.idle_listing = idle.listing;
-  // The next listing of another task makes this channel active again. It then holds the watermark where the others are now. Otherwise
-  // tasks that list in turns might never all be up to date at the same moment.
-  if (idle.listing.exists() && is_idle(channel)) {
-    EventTime least = EventTime::max();
-    const auto group = channel.spec.shuffled_group;
-    for (const Channel& other : channels_) {
-      if (group && other.spec.shuffled_group != group) continue;  // another branch may be ahead of this one's records
-      if (other.spec.keeps_time() && !other.idle && !other.at_end_of_time) least = std::min(least, other.watermark);
-    }
-    if (least != EventTime::max()) channel.watermark = std::max(channel.watermark, least);
-  }
+  if (idle.listing.exists()) follow_others(channel);
   std::optional<GateEvent> event = update_watermark();
   if (!event && is_news && idle_reported_) event.emplace().kind = GateEvent::Kind::Idle;
   return event;
+}
+
+/// The next listing of another task makes an idle channel active again. It then holds the watermark where the others are now. Otherwise
+/// tasks that list in turns might never all be up to date at the same moment. A combiner reports the oldest listing of its senders, which
+/// may never be up to date, so its channel moves to where the others were before that listing.
+void InputGate::follow_others(Channel& channel) {
+  if (channel.others && channel.idle_listing.time > channel.others->listing.time) {
+    channel.watermark = std::max(channel.watermark, channel.others->time);
+    channel.others.reset();
+  }
+  Watermark others{EventTime::max()};
+  const auto group = channel.spec.shuffled_group;
+  for (const Channel& other : channels_) {
+    others.listing.time = std::max(others.listing.time, other.listing.time);
+    if (group && other.spec.shuffled_group != group) continue;  // another branch may be ahead of this one's records
+    if (other.spec.keeps_time() && !other.idle && !other.at_end_of_time) others.time = std::min(others.time, other.watermark);
+  }
+  if (others.time == EventTime::max()) return;
+  if (is_idle(channel)) channel.watermark = std::max(channel.watermark, others.time);
+  else if (channel.may_fall && !channel.others) channel.others = others;
 }
 
 Listing InputGate::listing() const {

@@ -150,8 +150,9 @@ class InputGate {
     CheckpointId reached = 0;     // the latest barrier taken from the queue, or overtaken
     CheckpointId recording = 0;   // elements that arrive before this barrier are recorded
 
-    Listing listing;       // of its last watermark
-    Listing idle_listing;  // while it is idle
+    Listing listing;                  // of its last watermark
+    Listing idle_listing;             // while it is idle
+    std::optional<Watermark> others;  // where the other channels were when its idleness did not cover their newest listing
   };
 
   /// Where the last batch came from.
@@ -176,6 +177,7 @@ class InputGate {
   bool held_by_loop(const Channel& channel) const;
   bool is_idle(const Channel& channel) const;
   std::optional<GateEvent> become_idle(Channel& channel, const Idle& idle);
+  void follow_others(Channel& channel);
   bool still_held() const;
   std::optional<GateEvent> update_watermark();
   void start_recording(Channel& channel, std::uint32_t index, CheckpointId checkpoint);

@@ -108,3 +108,20 @@ TEST_CASE("a group is idle only as of the listing of its sender whose files may 
   CHECK(pair.idle_listing.covers({kNames, {15}}));
   CHECK_FALSE(pair.idle_listing.covers({kNames, {25}}));
 }
+
+TEST_CASE("an idle group whose oldest listing is never the newest follows the watermark one listing later") {
+  constexpr std::uint32_t kNames = 77;
+  InputGate gate(std::vector<InputChannel>(2), nullptr);
+  gate.let_watermark_fall(1);
+  EventTime reached = EventTime::min();
+  const auto deliver = [&](std::uint32_t channel, Element element) {
+    gate.enqueue(channel, std::move(element));
+    const GateEvent event = gate.next([](std::uint32_t) { return true; });
+    if (event.kind == GateEvent::Kind::Watermark) reached = event.time;
+  };
+  for (const std::int64_t time : {10, 20, 30}) {
+    deliver(0, Watermark{EventTime{time}, 0, {kNames, {time}}});
+    deliver(1, Idle{{with_growing_files(kNames), {time - 5}}});
+  }
+  CHECK(reached == EventTime{20});
+}
