@@ -49,7 +49,8 @@ class Aggregates {
   void use(LargeSets& sets) { large_sets_ = &sets; }
   /// Returns true if all calls use only cells, and their results do not depend on the order of adding and merging.
   bool commutes() const;
-  /// The same, ignoring the calls that keep a set of values: those with DISTINCT, and those with a sorted bag, such as PERCENTILE, if no call has another kind of bag.
+  /// The same, ignoring the calls that keep a set of values: those with DISTINCT, and those with a sorted bag, such as PERCENTILE, if no
+  /// call has another kind of bag.
   bool commutes_but_for_values() const;
   /// Returns true if there are such calls, and all of them can retract a value exactly. With DISTINCT, these are counts, and exact sums and
   /// averages.

@@ -46,8 +46,8 @@ class JoinLog {
 
   /// Until rows spill to disk, they keep their places.
   virtual bool has_spilled() const = 0;
-  /// As in SideState. The time of the earlier match must be after gone_until().
-  virtual std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const = 0;
+  /// Returns the row of an earlier match, whose time must be after gone_until().
+  virtual JoinMatch find_again(const JoinMatch& place) const = 0;
   /// Only until rows spill.
   virtual bool is_marked(const JoinMatch& match) const = 0;
 

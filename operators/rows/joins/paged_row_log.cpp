@@ -158,7 +158,7 @@ void PagedRowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, 
 }
 
 /// A row keeps its slot until its time has passed.
-std::optional<JoinMatch> PagedRowLog::find_again(const RowKey& /*key*/, const JoinMatch& place) const {
+JoinMatch PagedRowLog::find_again(const JoinMatch& place) const {
   return JoinMatch{PagedRow::of(table_->value(place.number)).row, nullptr, place.number};
 }
 

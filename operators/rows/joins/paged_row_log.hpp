@@ -30,7 +30,7 @@ class PagedRowLog final : public JoinLog, public Table {
   ProbedRows* probed() override { return &large_->probed(); }
   KeyAndTime key_and_time_of(const JoinMatch& match) const override;
   bool has_spilled() const override { return table_->is_on_disk() || large_->keys().may_have_keys(); }
-  std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const override;
+  JoinMatch find_again(const JoinMatch& place) const override;
   bool is_marked(const JoinMatch& match) const override;
   bool mark(const JoinMatch& match) override;
   std::optional<JoinMatch> first_unmarked(std::int64_t until) override;

@@ -42,9 +42,7 @@ class RowLog final : public JoinLog, public Table {
     return {{match.bucket->hash_of(match.number), row_of(match).key()}, row_of(match).time};
   }
   bool has_spilled() const override { return false; }
-  std::optional<JoinMatch> find_again(const RowKey& /*key*/, const JoinMatch& place) const override {
-    return JoinMatch{row_of(place).row(), place.bucket, place.number};
-  }
+  JoinMatch find_again(const JoinMatch& place) const override { return {row_of(place).row(), place.bucket, place.number}; }
   bool is_marked(const JoinMatch& match) const override { return row_of(match).mark != 0; }
   bool mark(const JoinMatch& match) override;
   std::optional<JoinMatch> first_unmarked(std::int64_t until) override;

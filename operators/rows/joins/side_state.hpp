@@ -38,7 +38,7 @@ class SideState {
   bool has_spilled() const { return log_ != nullptr ? log_->has_spilled() : counted_->has_spilled(); }
   /// Returns the row of this key that is now in the place of an earlier match. The rows must not have spilled.
   std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const {
-    return log_ != nullptr ? log_->find_again(key, place) : counted_->find_again(key, place.number);
+    return log_ != nullptr ? log_->find_again(place) : counted_->find_again(key, place.number);
   }
 
   void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->fetch(keys); }

@@ -335,7 +335,7 @@ std::vector<RestoredTask> restore_tasks(const Plan& plan, const StoredJob& store
 void combine_inputs(RestoredTask& restored, const TaskWiring& planned, const Wiring& wiring, std::uint32_t task) {
   const TaskWiring& wired = wiring.ends[task];
   auto inputs = std::exchange(restored.inputs, std::vector<std::vector<Element>>(wired.senders.size()));
-  const auto dealt = std::exchange(restored.dealt, std::vector<std::size_t>(wired.senders.size()));
+  const auto repartitioned = std::exchange(restored.dealt, std::vector<std::size_t>(wired.senders.size()));
   const auto first_channel = [](const TaskWiring& of, std::uint32_t edge) {
     return static_cast<std::size_t>(std::ranges::lower_bound(of.input_edges, edge) - of.input_edges.begin());
   };
@@ -345,7 +345,7 @@ void combine_inputs(RestoredTask& restored, const TaskWiring& planned, const Wir
     if (!wiring.is_combiner(wired.senders[first].task)) {
       const std::size_t to = first + from - first_channel(planned, planned.input_edges[from]);
       restored.inputs[to] = std::move(inputs[from]);
-      restored.dealt[to] = dealt[from];
+      restored.dealt[to] = repartitioned[from];
       continue;
     }
     for (Element& element : inputs[from]) {

@@ -64,7 +64,7 @@ struct RestoredTask {
 
 /// Moves what was in flight into the task's inputs.
 void restore_inputs(RestoredTask& restored, std::vector<TaskInput>& inputs);
-/// Before that, if the task has other channels than the plan gives it. All records of a combined edge become dealt ones.
+/// Before that, if the task has other channels than the plan gives it. All records of a combined edge count as repartitioned.
 void combine_inputs(RestoredTask& restored, const TaskWiring& planned, const Wiring& wiring, std::uint32_t task);
 
 /// One RestoredTask for every task of the plan. Throws Failure, before anything has started, when the job lacks an operator

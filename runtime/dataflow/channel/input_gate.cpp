@@ -163,11 +163,11 @@ bool InputGate::ready(const Channel& channel, const Accepts& accepts) const {
   const Element& front = channel.queue.front();
   if (is_batch(front)) return !held_by_loop(channel) && accepts(channel.spec.input);
   if (is_collecting_ && !passes_collected(front)) return false;
-  // Dealt records may have come on any channel of their input, and must not become late.
-  return dealt_left_ == 0 || std::holds_alternative<Barrier>(front) || !has_dealt(channel.spec.input);
+  // Repartitioned records may have come on any channel of their input, and must not become late.
+  return dealt_left_ == 0 || std::holds_alternative<Barrier>(front) || !has_repartitioned(channel.spec.input);
 }
 
-bool InputGate::has_dealt(std::uint32_t input) const {
+bool InputGate::has_repartitioned(std::uint32_t input) const {
   return std::ranges::any_of(channels_, [input](const Channel& channel) { return channel.dealt > 0 && channel.spec.input == input; });
 }
 

@@ -82,15 +82,16 @@ class InputGate {
   /// A part of the batch that was taken last goes back to the front of its channel.
   void put_back(BatchPtr batch);
 
-  /// Whether that batch was restored, or has been put back as a dealt one.
+  /// Whether that batch was restored, or has been put back as a repartitioned one.
   bool took_restored() const { return taken_.restored; }
-  bool has_dealt() const { return dealt_left_ > 0; }
+  /// Whether elements of Age::Dealt are queued, which precede all others.
+  bool has_repartitioned() const { return dealt_left_ > 0; }
 
   /// The task keeps batches that it has taken. Until it releases them, only batches and watermarks before the end of time are taken.
   void begin_collecting() { is_collecting_ = true; }
   /// Whether another element waits for that.
   bool awaits_release() const;
-  /// Returns such a batch to the front of a channel, as a dealt one.
+  /// Returns such a batch to the front of a channel, as a repartitioned one.
   void release(std::uint32_t channel, BatchPtr batch);
   void end_collecting() { is_collecting_ = false; }
 
@@ -165,7 +166,7 @@ class InputGate {
   static bool may_pass(const Channel& channel, const Barrier& barrier);
   bool blocked(const Channel& channel) const { return alignment_ && channel.reached == alignment_->checkpoint; }
   bool ready(const Channel& channel, const Accepts& accepts) const;
-  bool has_dealt(std::uint32_t input) const;
+  bool has_repartitioned(std::uint32_t input) const;
   std::optional<std::uint32_t> choose(const Accepts& accepts);
   static bool is_behind(const Channel& channel, const Channel& other);
   std::optional<GateEvent> take(std::uint32_t index);

@@ -58,9 +58,9 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   auto channels = mapped(input_specs_, &TaskInput::channel);
   InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element, InputGate::Age age) {
     if (!options_.checkpointed || !belongs_to_state(element)) return;
-    const bool is_dealt = age == InputGate::Age::Dealt || input_specs_[channel].combined;
-    if (is_dealt && !is_batch(element)) return;
-    snapshotter_.record((is_dealt ? "dealt:" : "in:") + input_specs_[channel].label, element);
+    const bool is_repartitioned = age == InputGate::Age::Dealt || input_specs_[channel].combined;
+    if (is_repartitioned && !is_batch(element)) return;
+    snapshotter_.record((is_repartitioned ? "dealt:" : "in:") + input_specs_[channel].label, element);
   });
   gate.continue_from(gate_);
   gate_ = std::move(gate);

@@ -10,7 +10,7 @@ namespace weir {
 void Task::on_watermark_event(EventTime time) {
   if (time == EventTime::min()) watermark_reached(0, time);
   else if (loop_ && time == EventTime::max()) loop_->hold_end_of_time();
-  else if (mini_batches_ && (mini_batches_->due() || gate_.has_dealt())) mini_batches_->delayed_watermark = time;
+  else if (mini_batches_ && (mini_batches_->due() || gate_.has_repartitioned())) mini_batches_->delayed_watermark = time;
   else head_watermark_ = time;
 }
 

@@ -43,7 +43,7 @@ bool Task::step_gate() {
 /// True if it has passed a delayed watermark to the head.
 bool Task::step_mini_batches() {
   if (const auto due = mini_batches_->due(); due && (gate_.awaits_release() || environment_.now() >= *due)) release_mini_batches();
-  if (!mini_batches_->delayed_watermark || mini_batches_->due() || gate_.has_dealt()) return false;
+  if (!mini_batches_->delayed_watermark || mini_batches_->due() || gate_.has_repartitioned()) return false;
   head_watermark_ = std::exchange(mini_batches_->delayed_watermark, std::nullopt);
   return true;
 }
