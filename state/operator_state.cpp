@@ -16,6 +16,8 @@ void finish_restore_of(Table* table) {
   if (table != nullptr) table->finish_restore();
 }
 
+bool is_only_on_disk(const std::string& table) { return (is_overflow(table) ? owner_of_overflow(table) : table).starts_with(kOnlyOnDisk); }
+
 /// Null for a table that has not declared one.
 StoredTimeToLive* time_to_live_among(const std::map<std::string, std::unique_ptr<Table>>& tables, const std::string& table) {
   const auto found = tables.find(StoredTimeToLive::name_for(table));
@@ -35,7 +37,7 @@ OperatorState::OperatorState(OperatorState&&) noexcept = default;
 
 bool OperatorState::is_passed_over(const StateChunk& chunk) {
   if (large_ && chunk.table == kStoreCopies) large_->note_copies(chunk);
-  const bool needs_disk = chunk.table.starts_with(kOnlyOnDisk) && !is_annotation(chunk.table);
+  const bool needs_disk = is_only_on_disk(chunk.table) && !is_annotation(chunk.table);
   return is_chain_mark(chunk.kind) || chunk.table == kStoreCopies || (!large_ && needs_disk);
 }
 
@@ -142,7 +144,7 @@ void OperatorState::end_round() {
 std::vector<std::string> OperatorState::unclaimed() const {
   std::vector<std::string> names;
   for (const StateChunk& chunk : restored_) {
-    if (chunk.table.starts_with(kOnlyOnDisk)) continue;
+    if (is_only_on_disk(chunk.table)) continue;
     const bool goes_with_owner = is_overflow(chunk.table) && !tables_.contains(owner_of_overflow(chunk.table));
     names.push_back(goes_with_owner ? owner_of_overflow(chunk.table) : chunk.table);
   }

@@ -5,6 +5,7 @@
 #include <weir/base/page_allocator.hpp>
 #include <weir/rows/entry_chunks.hpp>
 #include <weir/rows/prefetch_bytes.hpp>
+#include <weir/state/replicated_table.hpp>
 #include <weir/state/snapshot_rows.hpp>
 
 namespace weir::rows {
@@ -29,6 +30,7 @@ class RowTable::Stored : public SnapshotRows<StateKey, std::string> {
   }
 
   EntryChunks entries{table(), schema(), Codec<StateKey>::columns + 1};
+  const bool has_all_keys = is_replicated(table());
 };
 
 RowTable& RowTable::declare(OperatorState& state, const std::string& name, Options options) {
@@ -134,7 +136,8 @@ void RowTable::erase(Slot slot) {
   Head& entry = head(slot);
   WEIR_CHECK(SnapshotMarks::live(entry.mark), "an entry is erased twice:", slot);
   if (marks_.pending(entry.mark)) write_out(slot);
-  if (SnapshotMarks::stored(entry.mark)) stored_->erased({entry.hash, std::string(key(slot).bytes)});
+  if (SnapshotMarks::stored(entry.mark) && (!stored_->has_all_keys || ownership_.owns(entry.hash)))
+    stored_->erased({entry.hash, std::string(key(slot).bytes)});
   remove(slot);
 }
 
@@ -189,7 +192,7 @@ void RowTable::touch(Slot slot) {
 }
 
 void RowTable::write_out(Slot slot) {
-  stored_->entries.add(head(slot).hash, key(slot).bytes, value(slot));
+  if (!stored_->has_all_keys || ownership_.owns(head(slot).hash)) stored_->entries.add(head(slot).hash, key(slot).bytes, value(slot));
   marks_.written(head(slot).mark);
 }
 
@@ -238,7 +241,7 @@ void RowTable::restore(const StateChunk& chunk) {
   if (options_.on_disk && options_.on_disk->translate && chunk.kind == ChunkKind::Entries && chunk.schema != entry_schema())
     return options_.on_disk->translate(chunk, [this](const StateChunk& translated) { restore(translated); });
   const auto put = [this](const StateKey& stored, const std::string& bytes) {
-    if (!ownership_.owns(stored.group)) return;
+    if (!ownership_.owns(stored.group) && !stored_->has_all_keys) return;
     const auto [slot, is_new] = find_or_add_in_memory({stored.group, stored.bytes}, bytes.size());
     if (!is_new && options_.forgetting) options_.forgetting(*this, slot);
     assign(slot, bytes);

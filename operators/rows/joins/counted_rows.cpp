@@ -13,40 +13,43 @@ constexpr std::size_t kCachedCountedRows = 1 << 15;  // for fewer, prefetching c
 
 }  // namespace
 
-CountedRows::CountedRows(OperatorState& state, const std::string& name) : may_page_(state.scope().disk != nullptr), large_(state, name) {
+CountedRows::CountedRows(OperatorState& state, const std::string& name, Options options)
+    : options_(std::move(options)),
+      may_page_(options_.may_spill && state.scope().disk != nullptr),
+      large_(state, name, {.is_unused = !may_page_}) {
   static_assert(offsetof(Value, until) == kDeadlineOffset && offsetof(LargeCountedKeys::Counts, until) == kDeadlineOffset);
   constexpr std::size_t kInlineRowBytes = 40;  // a typical row with its key: a few numbers and a short string
   const auto expiry_time = [](std::string_view, std::string_view value) {
     const std::int64_t until = read(value).until;
     return is_endless(until) ? RowTable::Due() : until;
   };
-  table_ = &RowTable::declare(state, name,
-                              {.inline_bytes = sizeof(Value) + kInlineRowBytes,
-                               .forgetting = [this](const RowTable& table, Slot slot) { unlink(slot, read(table, slot)); },
-                               .restored = [this](const RowTable& table, Slot slot) { link(slot, read(table, slot)); },
-                               .on_disk = RowTable::OnDisk{.by_partition = true, .due = expiry_time}});
+  RowTable::Options hooks{.inline_bytes = sizeof(Value) + kInlineRowBytes,
+                          .forgetting = [this](const RowTable& table, Slot slot) { unlink(table, slot); },
+                          .restored = [this](const RowTable& table, Slot slot) { link(table, slot); }};
+  if (options_.may_spill) hooks.on_disk = RowTable::OnDisk{.by_partition = true, .due = expiry_time};
+  table_ = &RowTable::declare(state, name, std::move(hooks));
   ends_.follow(*table_);
 }
 
 CountedRows::Value CountedRows::read(std::string_view bytes) { return stored_as<Value>(bytes, "a row in the state of a join is corrupt"); }
 
-void CountedRows::link(Slot slot, const Value& value) {
-  if (slot >= links_.size()) links_.resize(std::max<std::size_t>(slot + 1, links_.size() * 3 / 2));
-  const Slot oldest = oldest_.noted(value.key_hash, slot);
-  const Slot newest = oldest == slot ? slot : links_[oldest].earlier;
-  links_[slot] = {newest, oldest};
-  links_[newest].later = slot;
-  links_[oldest].earlier = slot;
+void CountedRows::link(const RowTable& table, Slot slot) {
+  const Value value = read(table, slot);
+  by_key_.add(value.key_hash, slot);
   if (!is_endless(value.until)) ends_.set(slot, value.until);
+  if (options_.on_change) options_.on_change(slot, table.key(slot).bytes, 1);
 }
 
-void CountedRows::unlink(Slot slot, const Value& value) {
+void CountedRows::unlink(const RowTable& table, Slot slot) {
+  const Value value = read(table, slot);
+  by_key_.remove(value.key_hash, slot);
   if (!is_endless(value.until)) ends_.cancel(slot);
-  const Links links = links_[slot];
-  if (links.later == slot) return oldest_.erase(value.key_hash, slot);
-  links_[links.earlier].later = links.later;
-  links_[links.later].earlier = links.earlier;
-  if (Slot& oldest = oldest_.noted(value.key_hash, slot); oldest == slot) oldest = links.later;
+  if (options_.on_change) options_.on_change(slot, table.key(slot).bytes, -1);
+}
+
+void CountedRows::erase(Slot slot) {
+  unlink(*table_, slot);
+  table_->erase(slot);
 }
 
 void CountedRows::fetch(std::span<const RowKey> keys) {
@@ -61,7 +64,7 @@ void CountedRows::take_restored() {
     const Slot slot = table_->find_or_add(key_in(key.hash, key_), sizeof(Value)).first;
     const Value value{counts.count, counts.matches, counts.until, static_cast<std::uint32_t>(key.hash)};
     table_->store(slot, value);
-    link(slot, value);
+    link(*table_, slot);
   });
 }
 
@@ -76,19 +79,24 @@ Slot CountedRows::find_or_make_large(const RowKey& key) {
   for (const JoinMatch& match : in_page_) {
     const Value value = read(*table_, match.number);
     large_.move_in(key, match.row, {value.count, value.matches, value.until});
-    unlink(match.number, value);
-    table_->erase(match.number);
+    erase(match.number);
   }
   in_page_ = {};
   return large_.keys().find(key);
 }
 
 bool CountedRows::change(JoinInput& input, std::size_t row, const Change& change) {
-  const RowKey& key = input.key(row);
+  if (prepared_.empty()) return this->change(input.key(row), input.packed(row), change);
+  return change_entry(prepared_[row - first_prepared_], input.key(row).hash, change);
+}
+
+bool CountedRows::change(const RowKey& key, std::string_view row, const Change& change) {
   if (const Slot large = may_page_ ? find_or_make_large(key) : kNoSlot; large != kNoSlot)
-    return large_.change(large, input.packed(row), {change.sign, change.matches, change.until});
-  const RowKey whole =
-      prepared_.empty() ? key_in(key.hash, key_.assign(key.bytes).append(input.packed(row))) : prepared_[row - first_prepared_];
+    return large_.change(large, row, {change.sign, change.matches, change.until});
+  return change_entry(key_in(key.hash, key_.assign(key.bytes).append(row)), key.hash, change);
+}
+
+bool CountedRows::change_entry(const RowKey& whole, std::uint64_t key_hash, const Change& change) {
   if (change.sign < 0) {
     const Slot slot = changed_slot_ = table_->find(whole);
     if (slot == kNoSlot) return false;
@@ -97,53 +105,53 @@ bool CountedRows::change(JoinInput& input, std::size_t row, const Change& change
       table_->store(slot, value);
       return false;
     }
-    unlink(slot, value);
-    table_->erase(slot);
+    erase(slot);
     return true;
   }
   const auto [slot, is_new] = table_->find_or_add(whole, sizeof(Value));
   changed_slot_ = slot;
   const Value old = read(*table_, slot);
-  const Value value{old.count + 1, change.matches, change.until, static_cast<std::uint32_t>(key.hash)};
+  const Value value{old.count + 1, change.matches, change.until, static_cast<std::uint32_t>(key_hash)};
   table_->store(slot, value);
-  if (is_new) link(slot, value);
+  if (is_new) link(*table_, slot);
   else if (!is_endless(value.until)) ends_.set(slot, value.until);
   else if (!is_endless(old.until)) ends_.cancel(slot);
   return is_new;
 }
 
-bool CountedRows::contains(JoinInput& input, std::size_t row) {
-  const RowKey& key = input.key(row);
-  if (const Slot large = large_.keys().find(key); large != kNoSlot) return large_.contains(large, input.packed(row));
-  return table_->find(key_in(key.hash, key_.assign(key.bytes).append(input.packed(row)))) != kNoSlot;
+bool CountedRows::contains(const RowKey& key, std::string_view row) {
+  if (const Slot large = large_.keys().find(key); large != kNoSlot) return large_.contains(large, row);
+  return table_->find(key_in(key.hash, key_.assign(key.bytes).append(row))) != kNoSlot;
+}
+
+bool CountedRows::has_key(const RowKey& key) {
+  if (const Slot large = large_.keys().find(key); large != kNoSlot) return large_.has_rows(large);
+  return by_key_.any_of(key.hash, [&](Slot slot) { return table_->key(slot).bytes.starts_with(key.bytes); });
 }
 
 void CountedRows::prepare_changes(JoinInput& input, std::size_t first, std::size_t end) {
   prepared_.clear();
-  if (table_->size() < kCachedCountedRows || table_->is_on_disk()) return;
+  if (table_->size() < kCachedCountedRows || has_spilled()) return;
   first_prepared_ = first;
   prepared_bytes_.clear();
   prepared_ends_.assign(1, 0);
   for (std::size_t row = first; row < end; ++row) {
-    oldest_.prefetch(input.key(row).hash);
+    by_key_.prefetch(input.key(row).hash);
     prepared_ends_.push_back(prepared_bytes_.append(input.key(row).bytes).append(input.packed(row)).size());
   }
   for (std::size_t i = 0; i < end - first; ++i) {
     const std::uint64_t hash = input.key(first + i).hash;
-    if (const Slot oldest = oldest_.guess(hash); oldest < links_.size()) __builtin_prefetch(&links_[oldest], 1);
+    by_key_.prefetch_links(hash);
     prepared_.push_back(key_in(hash, {prepared_bytes_.data() + prepared_ends_[i], prepared_ends_[i + 1] - prepared_ends_[i]}));
   }
   table_->prefetch(prepared_);
 }
 
 void CountedRows::prepare(std::span<const RowKey> keys) const {
-  for (const RowKey& key : keys) oldest_.prefetch(key.hash);
+  for (const RowKey& key : keys) by_key_.prefetch(key.hash);
   if (table_->size() < kCachedCountedRows) return;
   for (const RowKey& key : keys) {
-    const Slot slot = oldest_.guess(key.hash);
-    if (slot >= links_.size()) continue;
-    __builtin_prefetch(&links_[slot]);
-    prefetch_bytes(table_->key(slot).bytes);
+    if (const Slot slot = by_key_.prefetch_links(key.hash); slot != kNoSlot) prefetch_bytes(table_->key(slot).bytes);
   }
 }
 
@@ -154,15 +162,12 @@ void CountedRows::find(const RowKey& key, std::uint32_t probe, JoinMatches& foun
 }
 
 void CountedRows::find_in_table(const RowKey& key, std::uint32_t probe, JoinMatches& found) const {
-  const Slot oldest = oldest_.find(key.hash, [](Slot) { return true; });
-  if (oldest == kNoSlot) return;
-  Slot slot = oldest;
-  do {
+  by_key_.any_of(key.hash, [&](Slot slot) {
     // Packed values are self-delimiting, so no key is a prefix of another.
     const std::string_view bytes = table_->key(slot).bytes;
     if (bytes.starts_with(key.bytes)) found.push_back({bytes.substr(key.bytes.size()), nullptr, slot, probe});
-    slot = links_[slot].later;
-  } while (slot != oldest);
+    return false;
+  });
 }
 
 std::optional<JoinMatch> CountedRows::find_again(const RowKey& key, Slot slot) const {
@@ -187,8 +192,7 @@ std::optional<std::int64_t> CountedRows::expire(std::int64_t now, std::size_t mo
   for (; most > 0; --most) {
     const Slot slot = ends_.take_due(now);
     if (slot == kNoSlot) break;
-    unlink(slot, read(*table_, slot));
-    table_->erase(slot);
+    erase(slot);
   }
   const std::optional<std::int64_t> in_table = ends_.earliest();
   const std::optional<std::int64_t> of_large = large_.expire(now);

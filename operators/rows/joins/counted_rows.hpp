@@ -18,6 +18,7 @@
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/large_counted_keys.hpp>
 #include <weir/rows/row_bucket.hpp>
+#include <weir/rows/slot_rings.hpp>
 #include <weir/rows/slot_timers.hpp>
 
 namespace weir::rows {
@@ -26,8 +27,14 @@ class CountedRows {
  public:
   static constexpr std::size_t kDeadlineOffset = 2 * sizeof(std::int64_t);  // the byte offset within a value
 
+  struct Options {
+    bool may_spill;
+    /// For further indexes in memory: an entry with this key has been added (+1), or is about to be removed (-1).
+    std::function<void(Slot, std::string_view key, Sign)> on_change;
+  };
+
   /// Declares its table. The state must not be used after this object is destroyed.
-  CountedRows(OperatorState& state, const std::string& name);
+  CountedRows(OperatorState& state, const std::string& name, Options options = {true, {}});
   CountedRows(const CountedRows&) = delete;
   CountedRows& operator=(const CountedRows&) = delete;
 
@@ -39,7 +46,9 @@ class CountedRows {
   /// Adds or retracts a row of the input. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no
   /// effect.
   bool change(JoinInput& input, std::size_t row, const Change& change);
-  bool contains(JoinInput& input, std::size_t row);
+  bool change(const RowKey& key, std::string_view row, const Change& change);
+  bool contains(const RowKey& key, std::string_view row);
+  bool has_key(const RowKey& key);
   /// Computes the keys of a range of the input's rows, and prefetches their entries. Until the next call, only these rows may be changed.
   void prepare_changes(JoinInput& input, std::size_t first, std::size_t end);
 
@@ -57,6 +66,9 @@ class CountedRows {
   std::int64_t count_of(const JoinMatch& match) const {
     return ProbedRows::is_source_of(match) ? large_.counts_of(match).count : read(*table_, match.number).count;
   }
+  std::int64_t until_of(const JoinMatch& match) const {
+    return ProbedRows::is_source_of(match) ? large_.counts_of(match).until : read(*table_, match.number).until;
+  }
   std::int64_t matches_of(const JoinMatch& match) const {
     return ProbedRows::is_source_of(match) ? large_.counts_of(match).matches : read(*table_, match.number).matches;
   }
@@ -71,6 +83,10 @@ class CountedRows {
   void wake_expired(std::int64_t now) { ends_.wake_some(now); }
   /// Erases up to `most` expired rows in memory. Returns when the next row expires.
   std::optional<std::int64_t> expire(std::int64_t now, std::size_t most);
+
+  const RowTable& table() const { return *table_; }
+  /// Erases all copies of a row.
+  void erase(Slot slot);
 
   /// As in CurrentRows, with the key before each row.
   std::size_t places() const { return table_->slots(); }
@@ -87,21 +103,17 @@ class CountedRows {
     std::uint32_t key_hash = 0;
     std::uint32_t zeros = 0;
   };
-  /// A circular list.
-  struct Links {
-    Slot earlier = kNoSlot;
-    Slot later = kNoSlot;
-  };
 
   static Value read(std::string_view bytes);
   static Value read(const RowTable& table, Slot slot) { return read(table.value(slot)); }
-  void link(Slot slot, const Value& value);
-  void unlink(Slot slot, const Value& value);
+  void link(const RowTable& table, Slot slot);
+  void unlink(const RowTable& table, Slot slot);
+  bool change_entry(const RowKey& whole, std::uint64_t key_hash, const Change& change);
   void find_in_table(const RowKey& key, std::uint32_t probe, JoinMatches& found) const;
   Slot find_or_make_large(const RowKey& key);
 
-  SlotIndex oldest_;  // the oldest entry, by the hash of the join's key
-  std::vector<Links> links_;
+  Options options_;
+  SlotRings by_key_;
   SlotTimers ends_;
   std::string key_;  // scratch space for the current entry's key
   RowTable* table_ = nullptr;

@@ -15,13 +15,14 @@ std::string_view counted_row_in(std::string_view position) { return position.sub
 
 }  // namespace
 
-LargeCountedKeys::LargeCountedKeys(OperatorState& state, const std::string& table)
+LargeCountedKeys::LargeCountedKeys(OperatorState& state, const std::string& table, const LargeKeys::Options& options)
     : keys_(state, table,
             {.due =
                  [](std::string_view head) {
                    const std::int64_t time = LargeKeys::struct_in<Head>(head).sweep_at;
                    return is_endless(time) ? RowTable::Due() : time;
-                 }}),
+                 },
+             .is_unused = options.is_unused}),
       probed_(keys_, [this](const ProbedRows::Row& row) -> std::optional<std::string_view> {
         if (LargeKeys::struct_in<Counts>(row.bytes()).until <= expired_until_) return std::nullopt;
         return counted_row_in(row.place.position);
@@ -68,6 +69,16 @@ bool LargeCountedKeys::change(Slot large, std::string_view row, const Counts& ch
   --head.rows;
   set_or_remove(large, head);
   return old.count == 1;
+}
+
+bool LargeCountedKeys::has_rows(Slot large) {
+  if (expired_until_ == kEarliestTime) return true;
+  bool found = false;
+  keys_.scan({large, {}}, [&](std::string_view, std::string_view value) {
+    found = LargeKeys::struct_in<Counts>(value).until > expired_until_;
+    return !found;
+  });
+  return found;
 }
 
 void LargeCountedKeys::set_counts(const JoinMatch& match, const Counts& counts) {

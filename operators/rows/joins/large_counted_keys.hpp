@@ -24,7 +24,7 @@ class LargeCountedKeys {
     std::int64_t until = kLatestTime;
   };
 
-  LargeCountedKeys(OperatorState& state, const std::string& table);
+  LargeCountedKeys(OperatorState& state, const std::string& table, const LargeKeys::Options& options);
 
   LargeKeys& keys() { return keys_; }
   const LargeKeys& keys() const { return keys_; }
@@ -35,6 +35,8 @@ class LargeCountedKeys {
   /// As in CountedRows. `change.count` is the sign.
   bool change(Slot large, std::string_view row, const Counts& change);
   bool contains(Slot large, std::string_view row) { return !keys_.find_row(place_of(large, row)).empty(); }
+  /// False if all rows have expired.
+  bool has_rows(Slot large);
   Counts counts_of(const JoinMatch& match) const { return LargeKeys::struct_in<Counts>(probed_.row_of(match).bytes()); }
   void set_counts(const JoinMatch& match, const Counts& counts);
   /// Sweeps some keys. Returns when the next one is due.

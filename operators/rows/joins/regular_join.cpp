@@ -180,7 +180,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
       // A changelog that begins in the middle may update a row that it has never inserted, so shortcuts need the old row to be stored.
       const bool is_undone = input.is_undone_by_next(in, row);
       const bool keeps_results = is_undone || (!spec_.condition.is_true() && is_same_in_next_row(in, row, in_results_[side]));
-      const bool is_silent = keeps_results && (input.matches_nothing(row) || kept_[side].counted().contains(input, row));
+      const bool is_silent = keeps_results && (input.matches_nothing(row) || kept_[side].counted().contains(input.key(row), input.packed(row)));
       if (keeps_results && !is_silent && row > first) break;  // this step may be about to store it
       if ((is_undone && is_silent) || add_update(in, side, {row, false, is_silent ? Update::Silent : Update::Visible})) ++row;
     }

@@ -7,6 +7,7 @@
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/coordination/nan_keys.hpp>
+#include <weir/state/replicated_table.hpp>
 
 namespace weir {
 namespace {
@@ -25,7 +26,7 @@ auto is_needed_by(const OperatorParts& op, const Plan& plan, const std::vector<b
   }
   return [known, ranges](const PartReference& part) {
     const auto overlaps = [&](const KeyGroupRange& mine) { return part.groups.first < mine.end && mine.first < part.groups.end; };
-    return !is_keyed(part.kind) || !known || std::ranges::any_of(ranges, overlaps);
+    return !is_keyed(part.kind) || !known || (is_replicated(part.table) && !ranges.empty()) || std::ranges::any_of(ranges, overlaps);
   };
 }
 

@@ -16,6 +16,7 @@
 #include <weir/graph/key_order.hpp>
 #include <weir/graph/trial_sinks.hpp>
 #include <weir/state/annotations.hpp>
+#include <weir/state/replicated_table.hpp>
 
 namespace weir {
 namespace {
@@ -171,7 +172,7 @@ class Restorer {
       for (const StateChunk& chunk : task.chunks) {
         if (chunk.kind == ChunkKind::InFlight) continue;
         if (chunk.table == kTaskTable && (!head || (unchanged_ && task.task != wiring.index))) continue;
-        const bool keyed = is_keyed(chunk.kind);
+        const bool keyed = is_keyed(chunk.kind) && !is_replicated(chunk.table);
         const bool kept = chunk.kind == ChunkKind::Split && op.parallelism == parallelism;
         if ((keyed && !overlaps) || (kept && task.task != wiring.index)) continue;
         if (keyed && (op.scattered || parallelism > op.parallelism)) {

@@ -104,8 +104,9 @@ StateOutline stored_outline(const SavepointReader& store, const OperatorParts& s
   if (now != nullptr && now->tables.empty()) return outline;
   for (const PartReference& part : stored.parts) {
     if (part.rows == 0 || part.kind == ChunkKind::InFlight || part.kind == ChunkKind::Tombstones || part.table == kTaskTable) continue;
-    if (part.table.starts_with(kOnlyOnDisk) || part.table == kLateTable) continue;
-    if (is_overflow(part.table)) outline.tables.try_emplace(owner_of_overflow(part.table), part.schema);
+    const std::string owner = is_overflow(part.table) ? owner_of_overflow(part.table) : part.table;
+    if (owner.starts_with(kOnlyOnDisk) || part.table == kLateTable) continue;
+    if (is_overflow(part.table)) outline.tables.try_emplace(owner, part.schema);
     else if (outline.labels.contains(part.table)) outline.labels[part.table] = stored_texts(store, part).front();
     else if (has_fields(part) || !outline.tables.contains(part.table)) outline.tables[part.table] = part.schema;
     if (part.table == premises::kTable) outline.settings = stored_settings(stored_texts(store, part));
