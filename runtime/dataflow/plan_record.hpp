@@ -2,7 +2,7 @@
 // started it. Its state fits only that plan. The plan record holds those choices, so that every node and every later run makes them again
 // (runtime/sql/join_order/README.md). A node passes it on without knowing SQL.
 //
-//   record := kWritten | (kStreaming | kBatch) (";" key "=" (tree | "merged" | "separate"))*
+//   record := kWritten | (kStreaming | kIndexed | kBatch) (";" key "=" value)*        see sql/plan_choices.hpp
 //
 // kStreaming without a tree stands for the same plan as kWritten, but leaves the planner free to order the joins that an edit adds.
 #pragma once
@@ -19,6 +19,8 @@ inline constexpr const char* kChooseOption = "choose-plan";
 
 inline constexpr const char* kWritten = "written";
 inline constexpr const char* kStreaming = "streaming";
+/// Stands for kStreaming in a plan with star joins or shared indexes. Release 0.21 would ignore their keys, but refuses this word.
+inline constexpr const char* kIndexed = "indexed";
 inline constexpr const char* kBatch = "batch";
 
 }  // namespace weir::plan_record

@@ -29,13 +29,14 @@ class StateFeed final : public ForwardingOperator, public OperatorWrapper {
     const std::string name = std::string(backfill::kTablePrefix) + std::to_string(spec_.port());
     sent_ = &RowTable::declare(context.state(), name + " sent", {});
     mark_ = &CheckpointMark::declare(context.state(), name);
+    scanned_ = is_silent_ = spec_.is_broadcast && context.task() != 0;
     hash_ = own_hash(context.state().scope());
     limit_.emplace(spec_.rows_per_second / context.parallelism(), context.now());
     context.wake_at(context.now());
   }
 
   void process(BatchPtr batch, std::uint32_t input) override {
-    if (spec_.input != input) return ForwardingOperator::process(std::move(batch), input);
+    if (spec_.input != input || is_silent_) return ForwardingOperator::process(std::move(batch), input);
     const BatchPtr copy = batch->type().copy(*batch);
     processed_ = batch->size();
     ForwardingOperator::process(std::move(batch), input);
@@ -148,6 +149,7 @@ class StateFeed final : public ForwardingOperator, public OperatorWrapper {
   std::size_t next_ = 0;            // the next place to scan
   std::size_t processed_ = 0;       // the rows of the current batch that the holder has not postponed
   bool scanned_ = false;
+  bool is_silent_ = false;
 };
 
 }  // namespace

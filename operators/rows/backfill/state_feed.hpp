@@ -17,6 +17,7 @@ struct StateFeedSpec {
   std::optional<std::size_t> upsert_columns = {};  // set if the rows are upserts by so many leading columns
   std::string title = {};                          // in progress reports
   double rows_per_second = 0;                      // of all tasks together
+  bool is_broadcast = false;                       // every task holds all rows, so only the first one sends them
 
   /// Ports 0 and 1 are those of results and rejected rows.
   std::uint32_t port() const { return 2 + input.value_or(0); }

@@ -28,6 +28,8 @@ class JoinInput {
 
   /// Returns the stored columns of a row, packed. Valid until the next call.
   std::string_view packed(std::size_t row) { return all_packed_ ? packed_[row] : pack(row); }
+  /// Makes the results of packed() valid until the next batch.
+  void pack_all();
   /// Returns true if a row is a retraction and the next row is an insertion with the same key.
   bool begins_update(const RowBatch& batch, std::size_t row) const;
   /// Returns true if a row is a retraction and the next row inserts it again, in all columns that the join reads.
@@ -35,7 +37,6 @@ class JoinInput {
 
  private:
   std::string_view pack(std::size_t row);
-  void pack_all();
 
   KeyColumns key_;
   ColumnList strict_key_;  // the key columns in which NULL matches nothing

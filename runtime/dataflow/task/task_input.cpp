@@ -60,7 +60,7 @@ void Task::release_mini_batches() {
 /// False if the batch is not added to a mini-batch.
 bool Task::collect(GateEvent& event) {
   const TaskInput& input = input_specs_[event.channel];
-  if (gate_.took_restored() || options_.isolating || loop_ || input.channel.kind != InputChannel::Kind::Ordinary) return false;
+  if (gate_.took_restored() || options_.isolating || loop_) return false;
   const std::size_t records = event.batch->size();
   const auto cost_ns = mini_batches_->take(event, {event.channel - input.edge_position, environment_.now(), pace_.turn_size().least});
   if (!cost_ns) return false;

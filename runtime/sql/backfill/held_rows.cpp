@@ -6,6 +6,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/join.hpp>
+#include <weir/sql/star_relation.hpp>
 
 namespace weir::sql {
 namespace {
@@ -38,14 +39,25 @@ HeldRows rows_of_upsert_table(const ScriptVersion& old, const Scan& scan) {
   return held;
 }
 
+std::set<Fingerprint> key_fingerprints(const ScriptVersion& version, const Relation& relation, const ColumnList& columns) {
+  const std::vector<Fingerprint> keys = items_at(version.fingerprint(relation).columns, columns);
+  return {keys.begin(), keys.end()};
+}
+
+HeldRows rows_of_join_input(const ScriptVersion& old, const Relation& join, std::uint32_t number, std::optional<std::set<Fingerprint>> keys) {
+  const Relation& input = join.input(number);
+  const GraphEdge& edge = edge_into(old.graph(), old.states(join).back(), number);
+  const std::string title = "the stored join input (" + input.text_of(first_columns(input.width())) + ")";
+  return {edge.to, {.type = row_type_of(edge), .input = number, .title = title}, old.fingerprint(input), true, std::move(keys)};
+}
+
 /// Returns nullopt unless the join is a regular one whose keys are columns, in which NULL matches nothing.
 std::optional<std::set<Fingerprint>> plain_join_keys(const ScriptVersion& version, const Join& join, std::uint32_t side) {
   const JoinPlan& plan = join.plan();
   const ColumnList columns = plan.key_columns(side);
   const bool is_plain = columns.size() == plan.keys.size() && std::ranges::none_of(plan.keys, &JoinKey::null_matches);
   if (plan.strategy != JoinPlan::Strategy::Regular || !is_plain) return std::nullopt;
-  const std::vector<Fingerprint> keys = items_at(version.fingerprint(join.input(side)).columns, columns);
-  return std::set(keys.begin(), keys.end());
+  return key_fingerprints(version, join.input(side), columns);
 }
 
 void add_join_sides(const ScriptVersion& old, const Join& join, std::vector<HeldRows>& found) {
@@ -54,15 +66,27 @@ void add_join_sides(const ScriptVersion& old, const Join& join, std::vector<Held
     const rows::Retention& retention = join.plan().retention[side];
     if (!keys || !rows::makes_pairs(join.clause().type) || retention.time_to_live || retention.until || retention.other_key_is_unique)
       continue;
-    const GraphEdge& edge = edge_into(old.graph(), old.output(join), side);
-    if (edge.from != old.output(join.input(side))) continue;
-    const std::string title = "the stored join input (" + join.input(side).text_of(first_columns(join.input(side).width())) + ")";
-    found.push_back({edge.to, {.type = row_type_of(edge), .input = side, .title = title}, old.fingerprint(join.input(side)), true, keys});
+    if (edge_into(old.graph(), old.output(join), side).from == old.output(join.input(side))) found.push_back(rows_of_join_input(old, join, side, keys));
+  }
+}
+
+/// The first input is stored even if its key is NULL.
+void add_star_inputs(const ScriptVersion& old, const StarJoin& star, std::vector<HeldRows>& found) {
+  for (std::uint32_t number = 0; number < star.inputs().size(); ++number) {
+    const rows::StarLink& link = star.spec().links[number];
+    if (link.time_to_live) continue;
+    const auto keys = number == 0 ? std::nullopt : std::optional(key_fingerprints(old, star.input(number), link.key));
+    found.emplace_back(rows_of_join_input(old, star, number, keys)).feed.is_broadcast = link.is_broadcast;
   }
 }
 
 /// True if the reader joins the relation on the same keys, and has no use for rows with a NULL key.
 bool joins_on(const ScriptVersion& version, const Relation* reader, const Relation& relation, const std::set<Fingerprint>& keys) {
+  if (const auto* star = dynamic_cast<const StarJoin*>(reader)) {
+    return std::ranges::all_of(first_columns(star->inputs().size()), [&](std::uint32_t number) {
+      return &star->input(number) != &relation || (number > 0 && key_fingerprints(version, relation, star->spec().links[number].key) == keys);
+    });
+  }
   const auto* join = dynamic_cast<const Join*>(reader);
   for (std::uint32_t side = 0; join != nullptr && side < join->inputs().size(); ++side) {
     if (&join->input(side) != &relation) continue;
@@ -128,6 +152,8 @@ std::vector<HeldRows> held_rows_of(const ScriptVersion& old, const StateBackend&
         found.push_back(rows_of_upsert_table(old, *scan));
     } else if (const auto* join = dynamic_cast<const Join*>(relation.get())) {
       add_join_sides(old, *join, found);
+    } else if (const auto* star = dynamic_cast<const StarJoin*>(relation.get())) {
+      add_star_inputs(old, *star, found);
     }
   }
   // Views come last: one that an upgrade has added without a backfill lacks rows that the state before it has.

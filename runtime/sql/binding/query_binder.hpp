@@ -77,6 +77,7 @@ class QueryBinder {
   StateTtl state_ttl_of(const std::string& table) const;
   /// Returns the retry policy that the SELECT's LOOKUP hint sets for the table with this alias or name.
   LookupRetry retry_of(const std::string& table) const;
+  bool is_broadcast(const std::string& table) const { return hints_.broadcast.contains(table); }
   /// Counts one more rebinding of a part of the statement. Returns false beyond a limit, since nested rebindings multiply.
   bool may_bind_again();
 

@@ -70,6 +70,13 @@ SelectHints SelectHints::of(const syntax::Query& query, std::vector<Notice>& not
       }
     } else if (name.text == "LOOKUP" && find_hinted(hint, "retry-predicate") != nullptr) {
       hints.retries[hinted_table(needed_for_retry(hint, "table").value, query)] = hinted_retry(hint);
+    } else if (name.text == "BROADCAST") {
+      std::vector<std::string> tables;
+      if (query.from) add_table_names(*query.from, tables);
+      for (const syntax::Name& table : hint.words) {
+        if (std::ranges::count(tables, table.text) > 0) hints.broadcast.insert(table.text);
+        else notices.push_back({table.location, "the hint BROADCAST is ignored for '" + table.text + "', which this SELECT does not join"});
+      }
     } else if (std::ranges::count(tuning, name.text) > 0) {
       notices.push_back({name.location, "the hint " + name.text + " only tunes Flink, and is ignored"});
     } else {

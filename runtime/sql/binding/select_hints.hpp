@@ -4,6 +4,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@ namespace weir::sql {
 struct SelectHints {
   std::map<std::string, std::optional<std::chrono::milliseconds>> state_ttls;  // nullopt if state never expires
   std::map<std::string, LookupRetry> retries;
+  std::set<std::string> broadcast;
 
   /// Adds a notice for each hint that only tunes Flink. Throws SqlError.
   static SelectHints of(const syntax::Query& query, std::vector<Notice>& notices);

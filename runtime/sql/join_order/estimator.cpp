@@ -6,6 +6,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/optimiser.hpp>
 #include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/values.hpp>
@@ -60,6 +61,16 @@ const RowEstimate& Estimator::of(const RelationPtr& relation) {
   RowEstimate made = estimate(*relation);
   if (relation->properties().is_unique({})) made.resize(1);
   return estimates_[relation] = std::move(made);
+}
+
+std::optional<double> Estimator::most_rows(const RelationPtr& relation) {
+  if (!relation->properties().bounded) return std::nullopt;
+  double most = 0;
+  for (const RelationPtr& below : inputs_first({relation})) {
+    if (of(below).is_guess) return std::nullopt;
+    most = std::max(most, of(below).rows);
+  }
+  return most;
 }
 
 RowEstimate Estimator::estimate(const Relation& relation) {

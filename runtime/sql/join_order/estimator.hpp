@@ -25,6 +25,9 @@ class Estimator {
 
   /// The result stays valid for as long as the estimator.
   const RowEstimate& of(const RelationPtr& relation);
+  /// Returns the largest estimate for the relation or any below it, so that it relies on no filter and bounds the number of changes too.
+  /// It is empty if the input is unbounded or has no statistics.
+  std::optional<double> most_rows(const RelationPtr& relation);
   JoinEffect effect_of(const Join& join);
   /// Returns true if any relation has been estimated.
   bool is_used() const { return !estimates_.empty(); }

@@ -211,6 +211,17 @@ bool JoinGraph::admits(const JoinTree& tree) const { return tree.leaves == writt
 
 RelationPtr JoinGraph::as_written(const Relations& replacements) const { return with_leaves(*root, written, replacements); }
 
+const Relation& below_projection(const Relation& relation) {
+  const auto* calc = dynamic_cast<const Calc*>(&relation);
+  const bool selects = calc != nullptr && calc->condition().is_true() && std::ranges::all_of(calc->results(), &Expression::is_column);
+  return selects ? calc->input() : relation;  // NOLINT(bugprone-return-const-ref-from-parameter): relations are never temporaries
+}
+
+ColumnList selected_columns(const Relation& relation) {
+  if (&below_projection(relation) == &relation) return first_columns(relation.width());
+  return mapped(static_cast<const Calc&>(relation).results(), &Expression::index);
+}
+
 const Join* as_regular_join(const Relation& relation) {
   const auto* join = dynamic_cast<const Join*>(&relation);
   return join != nullptr && join->plan().strategy == JoinPlan::Strategy::Regular ? join : nullptr;

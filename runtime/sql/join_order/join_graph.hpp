@@ -67,6 +67,10 @@ struct JoinGraph {
 
 /// Returns the relation if it is a regular join, and otherwise null.
 const Join* as_regular_join(const Relation& relation);
+/// Returns the input of a Calc that only selects columns, and any other relation itself.
+const Relation& below_projection(const Relation& relation);
+/// Returns the index of each column of the relation in below_projection().
+ColumnList selected_columns(const Relation& relation);
 /// Returns true if the join can be part of a graph.
 bool can_reorder(const Join& join);
 

@@ -1,10 +1,8 @@
 #include <weir/sql/join_merging.hpp>
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
-#include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/rows/multiway_join.hpp>
 #include <weir/sql/calc.hpp>
@@ -30,12 +28,6 @@ const Join* as_mergeable_join(const Relation& relation) {
   return has_plain_key && join->properties().append_only() && join->clause().condition.is_deterministic() ? join : nullptr;
 }
 
-/// Returns false for a join with a TTL or a rule that saves state.
-bool keeps_all_rows(const Join& join) {
-  return std::ranges::none_of(join.plan().retention,
-                              [](const rows::Retention& side) { return side.time_to_live || side.until || side.other_key_is_unique; });
-}
-
 MergedJoins unmerged_side(const Join& join, std::uint32_t side) {
   const RelationPtr& relation = join.clause().sides[side];
   return {.inputs = {{relation, mapped(join.plan().keys, [side](const JoinKey& key) { return key.values[side]; })}},
@@ -59,13 +51,6 @@ MergedJoins with_merged_sides(const Join& join, std::array<MergedJoins, 2> sides
   all.results = renumbered(join.results(), mapping);
   all.sort_key();
   return all;
-}
-
-/// Returns the input of a Calc that only selects columns, and any other relation itself.
-const Relation& below_projection(const Relation& relation) {
-  const auto* calc = dynamic_cast<const Calc*>(&relation);
-  const bool selects = calc != nullptr && calc->condition().is_true() && std::ranges::all_of(calc->results(), &Expression::is_column);
-  return selects ? calc->input() : relation;  // NOLINT(bugprone-return-const-ref-from-parameter): relations are never temporaries
 }
 
 std::optional<std::uint32_t> position_in_key(const MergedJoins& joins, const Expression& value) {
@@ -95,23 +80,21 @@ std::optional<JoinLink> link_below(const Join& upper, std::uint32_t side) {
   MergedJoins lower =
       merged != nullptr ? merged->spec() : with_merged_sides(*join, {unmerged_side(*join, kLeftSide), unmerged_side(*join, kRightSide)});
   if (2 * lower.inputs.size() > rows::MultiwayJoinSpec::kMostInputs) return std::nullopt;
-  if (&below != &input) lower.results = renumbered(mapped(static_cast<const Calc&>(input).results(), &Expression::index), lower.results);
+  lower.results = renumbered(selected_columns(input), lower.results);
 
   ColumnList order;
-  std::set<std::string> equalities;
   for (const JoinKey& key : upper.plan().keys) {
     const std::optional<std::uint32_t> position = position_in_key(lower, rows::renumber(key.values[side], lower.results));
     if (!position) return std::nullopt;
     order.push_back(*position);
-    equalities.insert(text_of_join_key(upper.clause(), key));
   }
   if (order.size() != lower.key_size() || as_set(order).size() != order.size()) return std::nullopt;
   const std::string text = weir::joined(lower.key_texts(), ", ") + (side == kLeftSide ? " left of " : " right of ") +
-                           weir::joined({equalities.begin(), equalities.end()}, ", ");
+                           sorted_join_keys(upper.clause(), upper.plan());
   lower.permute_key(order);
   // A residual condition of the lower join would be evaluated again for each row of the other inputs.
-  const bool saves_state = lower.rest.empty() && keeps_all_rows(upper) && (join == nullptr || keeps_all_rows(*join));
-  return JoinLink{std::move(lower), "m" + std::to_string(static_cast<std::uint32_t>(hash_bytes(text))), saves_state};
+  const bool saves_state = lower.rest.empty() && upper.plan().keeps_all_rows() && (join == nullptr || join->plan().keeps_all_rows());
+  return JoinLink{std::move(lower), PlanChoices::key_of(PlanChoices::kLink, text), saves_state};
 }
 
 class JoinMerger {
@@ -120,7 +103,7 @@ class JoinMerger {
     for (const auto& [key, value] : ordering.stored.trees) {
       if (value == kMergedLink || value == kSeparateLink) settled_[key] = value == kMergedLink;
     }
-    merges_new_links_ = ordering.stored.kind == PlanChoices::Kind::Batch && ordering.reorders;
+    merges_new_links_ = ordering.chooses_freely();
   }
 
   LogicalPlan run() {

@@ -16,8 +16,18 @@ struct PlanChoices {
     Batch,      // the batch operators, if the script allows them
   };
 
+  using Entries = std::map<std::string, std::string>;
+
+  // The first letter of a key says what its value is. A key without a letter has the text of a JoinTree.
+  static constexpr char kLink = 'm';   // whether a link is merged
+  static constexpr char kStar = 's';   // the distribution of a star join's inputs
+  static constexpr char kIndex = 'i';  // the columns of the shared index that a join reads
+
   Kind kind = Kind::Batch;
-  std::map<std::string, std::string> trees = {};  // by key: the text of a JoinTree, or whether a link is merged
+  Entries trees = {};
+
+  static std::string key_of(char letter, std::string_view description);
+  bool has(char letter) const;
 
   /// Throws PermanentFailure if the text is not a plan record of this version.
   static PlanChoices parse(std::string_view record);

@@ -70,6 +70,8 @@ class JoinBinder {
     JoinClause clause = cross_join_of(binder_, left_.relation, std::move(right), from_.location);
     for (const std::uint32_t side : {kLeftSide, kRightSide})
       clause.time_to_live[side] = binder_.state_ttl_of(hinted_name_of(from_.inputs[side]));
+    clause.is_broadcast = binder_.is_broadcast(hinted_name_of(right_from_)) ||
+                          (!right_from_.path.empty() && binder_.is_broadcast(right_from_.path.back().text));
     return clause;
   }
 

@@ -141,10 +141,8 @@ std::vector<MiniBatchInput> consolidated_sides(const JoinToBuild& join, const st
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
     if (join.plan.strategy != JoinPlan::Strategy::Regular || has_ttl || !sides[side].stream.type->has_signs()) continue;
     if (side == kRightSide && join.clause.single_match && !join.plan.rest.empty()) continue;  // two rows might match for a moment
-    ColumnList key = sides[side].key.key;
-    for (const ColumnList& unique : surviving_keys(join.clause.side(side).properties().unique_keys, sides[side].mapping))
-      key.insert(key.end(), unique.begin(), unique.end());
-    inputs.push_back(rows::consolidated_input(side, as_set(std::move(key))));
+    const std::vector<ColumnList>& unique = join.clause.side(side).properties().unique_keys;
+    inputs.push_back(consolidated_by(side, sides[side].key.key, surviving_keys(unique, sides[side].mapping)));
   }
   return inputs;
 }

@@ -183,6 +183,11 @@ std::string JoinClause::text_of(const Expression& expression) const {
   return rows::to_text(expression, origins);
 }
 
+bool JoinPlan::keeps_all_rows() const {
+  return std::ranges::none_of(retention,
+                              [](const rows::Retention& side) { return side.time_to_live || side.until || side.other_key_is_unique; });
+}
+
 ColumnList JoinPlan::key_columns(std::uint32_t side) const {
   ColumnList columns;
   for (const JoinKey& key : keys) {

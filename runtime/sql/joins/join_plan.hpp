@@ -36,6 +36,7 @@ struct JoinClause {
   bool hashed = false;                    // in batch mode: a regular join of append-only sides is a hash join
   std::uint32_t build_side = kRightSide;  // the side that a hash join stores
   bool always_regular = false;            // the planner has brought its sides together, so their time attributes do not count
+  bool is_broadcast = false;              // a hint allows a star join to keep the right side in every task
 
   Reading reading = Reading::Stream;
   std::array<std::uint32_t, 2> times = {};  // for Versions: the time column of each side
@@ -76,6 +77,8 @@ struct JoinPlan {
 
   /// Returns the keys of a side that are plain columns.
   ColumnList key_columns(std::uint32_t side) const;
+  /// Returns false for a join with a TTL or a rule that saves state.
+  bool keeps_all_rows() const;
 };
 
 /// The bounds that a condition puts on a timestamp of the right side minus a timestamp of the left side.

@@ -1,5 +1,6 @@
 #include <weir/sql/join_text.hpp>
 
+#include <set>
 #include <utility>
 
 #include <weir/rows/calls.hpp>
@@ -90,6 +91,12 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
 std::string text_of_join_key(const JoinClause& clause, const JoinKey& key) {
   return clause.side(kLeftSide).text_of(key.values[kLeftSide]) + (key.null_matches ? " is " : " = ") +
          clause.side(kRightSide).text_of(key.values[kRightSide]);
+}
+
+std::string sorted_join_keys(const JoinClause& clause, const JoinPlan& plan) {
+  std::set<std::string> texts;
+  for (const JoinKey& key : plan.keys) texts.insert(text_of_join_key(clause, key));
+  return weir::joined({texts.begin(), texts.end()}, ", ");
 }
 
 std::string name_of_join(const JoinClause& clause, const JoinPlan& plan) {

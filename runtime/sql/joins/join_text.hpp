@@ -17,5 +17,7 @@ std::string name_of_join(const JoinClause& clause, const JoinPlan& plan);
 std::string text_of_ttl(const std::optional<Duration>& time_to_live);
 /// Formats one key as it appears in name_of_join().
 std::string text_of_join_key(const JoinClause& clause, const JoinKey& key);
+/// Formats all keys in an order that does not depend on how they are written.
+std::string sorted_join_keys(const JoinClause& clause, const JoinPlan& plan);
 
 }  // namespace weir::sql

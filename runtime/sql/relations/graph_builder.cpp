@@ -7,6 +7,7 @@
 #include <weir/graph/shared_source.hpp>
 #include <weir/operators/version_funnel.hpp>
 #include <weir/rows/calc_operator.hpp>
+#include <weir/rows/calls.hpp>
 #include <weir/rows/consolidation.hpp>
 #include <weir/rows/row_keys.hpp>
 #include <weir/sql/calc.hpp>
@@ -57,6 +58,11 @@ RowInput grouped_by(RowStream stream, const ColumnList& keys) {
   ColumnList columns = *part;  // before the stream is moved
   ColumnList mapping = renumbered(columns, inverse_mapping(keys, wanted.back() + 1));
   return {std::move(stream), RowInput::Kind::Hash, std::move(columns), std::move(mapping)};
+}
+
+MiniBatchInput consolidated_by(std::uint32_t input, ColumnList key, const std::vector<ColumnList>& unique_keys) {
+  for (const ColumnList& unique : unique_keys) key.insert(key.end(), unique.begin(), unique.end());
+  return rows::consolidated_input(input, as_set(std::move(key)));
 }
 
 RowStream GraphBuilder::stream_of(const Relation& relation) {
@@ -155,6 +161,13 @@ RowInput GraphBuilder::versions_of(const RowStream& input) {
   exchanges_[building_].clear();  // the operator that reads the versions can have any parallelism
   funnels_.push_back(funnel.node);
   return {std::move(funnel), RowInput::Kind::Versions};
+}
+
+RowInput GraphBuilder::broadcast_changes(const RowStream& input) {
+  const rows::CalcSpec relay{rows::boolean_of(true), rows::all_columns(input.type->fields()), input.type};
+  RowStream relayed = add({.name = "broadcast", .make = rows::calc_operator(relay), .inputs = {to_one_task(input)}, .type = input.type});
+  exchanges_[building_].clear();
+  return {std::move(relayed), RowInput::Kind::Versions};
 }
 
 void GraphBuilder::set_parallelism(GraphNode& node, const std::vector<RowInput>& inputs) const {

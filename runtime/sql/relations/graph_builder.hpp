@@ -75,6 +75,9 @@ struct NewOperator {
   bool inserted = false;     // see GraphNode
 };
 
+/// Asks for the net changes of an input that has these unique keys, and whose reader looks rows up by `key`.
+MiniBatchInput consolidated_by(std::uint32_t input, ColumnList key, const std::vector<ColumnList>& unique_keys);
+
 /// table.exec.mini-batch.*
 struct MiniBatchSettings {
   bool is_enabled = true;
@@ -103,6 +106,8 @@ class GraphBuilder {
   RowStream dead_letters_of(const RowStream& sink);
   /// Every task receives all rows in the same order, at any point of the job; see version_funnel.hpp.
   RowInput versions_of(const RowStream& input);
+  /// The same without limiting the parallelism before it. A single task relays the rows, so there is no channel for each pair of tasks.
+  RowInput broadcast_changes(const RowStream& input);
   const GraphNode& node(const RowStream& stream) const { return graph_.nodes[stream.node]; }
   void replace_operator(NodeId node, OperatorFactory make) { graph_.nodes[node].make = std::move(make); }
   /// Returns true for the node that has the name of a scanned table: its own source, or its operator behind a shared source.

@@ -22,6 +22,7 @@
 #include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/shared_sources.hpp>
 #include <weir/sql/sink.hpp>
+#include <weir/sql/star_merging.hpp>
 #include <weir/sql/updating_windows.hpp>
 
 namespace weir::sql {
@@ -161,6 +162,7 @@ class Optimiser {
     merge_calcs();
     share_equals();
     if (plan_.batch_operators) rewrite([](const Relation&, const RelationPtr& now) { return with_hash_aggregates(now); });
+    if (!plan_.batch_operators) merge_stars(plan_, ordering);
     if (!plan_.batch_operators) merge_joins(plan_, ordering);
     limit_ranks();
     narrow_scans();

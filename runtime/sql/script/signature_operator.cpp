@@ -13,6 +13,7 @@
 #include <weir/rows/view_rows.hpp>
 #include <weir/sql/join_graph.hpp>
 #include <weir/sql/multiway_relation.hpp>
+#include <weir/sql/star_relation.hpp>
 
 namespace weir::sql {
 namespace {
@@ -82,7 +83,9 @@ JobGraph finish_with_signatures(GraphBuilder builder, const SignedJob& job, cons
   for (const auto& [relation, nodes] : builder.states()) {
     for (const NodeId node : nodes) {
       if (!builder.reads_table(node)) by_node[node] = signature_of(*relation, builder, job.names);
-      if (as_regular_join(*relation) != nullptr || dynamic_cast<const MultiwayJoin*>(relation) != nullptr) joins.insert(node);
+      if (as_regular_join(*relation) != nullptr || dynamic_cast<const MultiwayJoin*>(relation) != nullptr ||
+          dynamic_cast<const StarJoin*>(relation) != nullptr)
+        joins.insert(node);
     }
   }
   // The record of a job with joins is long, so only one of them stores it. Any other operator may turn out to have no state.

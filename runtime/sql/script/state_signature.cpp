@@ -19,6 +19,7 @@
 #include <weir/sql/pattern_match.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/sink.hpp>
+#include <weir/sql/star_relation.hpp>
 
 namespace weir::sql {
 namespace {
@@ -172,7 +173,7 @@ class SignatureBuilder {
 
   /// If both sides read the same table, the combined text does not show which side has a filter, so each side gets an entry.
   void add_sides(const Relation& relation) {
-    if (dynamic_cast<const MultiwayJoin*>(&relation) != nullptr) {
+    if (dynamic_cast<const MultiwayJoin*>(&relation) != nullptr || dynamic_cast<const StarJoin*>(&relation) != nullptr) {
       for (std::size_t i = 0; i < relation.inputs().size(); ++i)
         add("input " + std::to_string(i + 1), lineage_of({relation.inputs()[i]}).text());
     }
@@ -186,7 +187,8 @@ class SignatureBuilder {
 
   std::string updating_input_of(const Relation& relation) const {
     const auto* join = dynamic_cast<const Join*>(&relation);
-    if (relation.inputs().size() != 2 || (join != nullptr && join->plan().strategy != JoinPlan::Strategy::Regular)) return "";
+    const bool joins_inputs = relation.inputs().size() == 2 || dynamic_cast<const StarJoin*>(&relation) != nullptr;
+    if (!joins_inputs || (join != nullptr && join->plan().strategy != JoinPlan::Strategy::Regular)) return "";
     std::vector<std::string> sides;
     for (const RelationPtr& side : relation.inputs()) {
       if (side->properties().append_only()) continue;
