@@ -1,5 +1,6 @@
 // Changes of one key often follow each other closely, and some operators cost as much for one row as for many. Such an operator can ask its
-// task to collect its input for a while (task/mini_batches.hpp). That has an effect only at the head of a task.
+// task to collect its input for a while (task/mini_batches.hpp). That has an effect only at the head of a task, or for
+// an input that the head passes on (graph/chained_readers.hpp).
 #pragma once
 
 #include <functional>
@@ -22,14 +23,6 @@ struct MiniBatchInput {
   /// Whether the record at this index should be processed together with the one before it.
   bool (*continues)(const AnyBatch&, std::size_t) = nullptr;
   std::optional<MiniBatchLimits> limits = {};
-};
-
-/// Implemented by the task services of a real task.
-class MiniBatchService {
- public:
-  virtual ~MiniBatchService() = default;
-  /// Within open().
-  virtual void collect(MiniBatchInput input) = 0;
 };
 
 }  // namespace weir

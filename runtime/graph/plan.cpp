@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <weir/graph/acknowledged_input.hpp>
+#include <weir/graph/chained_readers.hpp>
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/key_order.hpp>
 #include <weir/graph/keyed_sinks.hpp>
@@ -35,6 +36,7 @@ class Planner {
  private:
   std::uint32_t parallelism(NodeId node) const {
     if (plan_.graph.nodes[node].commit_group && keeps_transactions_whole(plan_.graph)) return 1;  // even if it was rescaled earlier
+    if (const auto head = head_of_reader(plan_.graph, node)) return parallelism(*head);
     const auto changed = plan_.options.operators.find(plan_.graph.nodes[node].name);
     if (changed != plan_.options.operators.end()) return changed->second;
     return plan_.graph.nodes[node].parallelism.value_or(plan_.options.parallelism);
@@ -63,7 +65,9 @@ class Planner {
   void name_edges() {
     std::unordered_map<std::string, int> twins;
     for (const GraphEdge& edge : plan_.graph.edges) {
-      const GraphEdge& last = final_edge(plan_.graph, edge);  // in-flight records are restored with and without a commit group
+      // In-flight records are restored with and without a commit group, and whichever other readers a head has.
+      const GraphEdge* const relay = relaying_edge(plan_.graph, edge);
+      const GraphEdge& last = relay != nullptr ? *relay : final_edge(plan_.graph, edge);
       std::string label = plan_.graph.nodes[edge.from].name + "." + std::to_string(edge.port) + ">" + plan_.graph.nodes[last.to].name +
                           "." + std::to_string(last.input);
       const int number = ++twins[label];
@@ -97,6 +101,7 @@ class Planner {
     const GraphEdge* only = nullptr;
     for (const GraphEdge& edge : plan_.graph.edges) {
       if (edge.to != node) continue;
+      if (is_chained(edge)) return &edge;
       if (only != nullptr) return nullptr;
       only = &edge;
     }
@@ -174,6 +179,7 @@ std::vector<NodeInput> inputs_of_node(const JobGraph& graph, NodeId node, const 
 
 Plan Plan::make(JobGraph graph, const PlanOptions& options) {
   graph.validate();
+  chain_readers(graph);
   join_commit_groups(graph);
   add_committers(graph);
   Plan plan;
@@ -269,7 +275,7 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
     const KeyRanges keys = ranges(tasks[task].vertex);
     node.inputs = inputs_of_node(graph, ids[index], {1, keys.tasks, keys.groups, keys.cuts});
     if (graph.nodes[ids[index]].kind == GraphNode::Kind::Source) node.downstream = find_downstream(graph, ids[index]);
-    if (index == 0) continue;
+    if (index == 0 || head_of_reader(graph, ids[index])) continue;
     const GraphEdge& only = *std::ranges::find(graph.edges, ids[index], &GraphEdge::to);
     node.input_type = only.type;
     node.input = only.input;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include <weir/dataflow/task_services.hpp>
+#include <weir/dataflow/running_task.hpp>
 #include <weir/rows/batch_groups.hpp>
 #include <weir/rows/forwarding_operator.hpp>
 
@@ -67,9 +67,7 @@ class MiniBatchedOperator final : public ForwardingOperator {
       : ForwardingOperator(std::move(inner)), inputs_(std::move(inputs)) {}
 
   void open(OperatorContext& context) override {
-    if (auto* task = dynamic_cast<MiniBatchService*>(&context.task_services())) {
-      for (MiniBatchInput& input : inputs_) task->collect(std::move(input));
-    }
+    for (const MiniBatchInput& input : inputs_) collect_input(context, input);
     ForwardingOperator::open(context);
   }
 

@@ -1,6 +1,7 @@
 #include <weir/rows/join_spec.hpp>
 
 #include <algorithm>
+#include <numeric>
 
 #include <weir/base/hash.hpp>
 
@@ -21,15 +22,22 @@ std::string packing_of(const DataType& type) {
 
 }  // namespace
 
+ColumnList leading_columns(std::size_t count) {
+  ColumnList columns(count);
+  std::iota(columns.begin(), columns.end(), 0U);
+  return columns;
+}
+
 ColumnList JoinSpec::tested_columns(std::uint32_t side) const {
   ColumnList tested;
   for (const std::uint32_t column : columns_of(condition)) {
     if (column - first_column(side) < width(side)) tested.push_back(column - first_column(side));
   }
-  return tested;
+  return sides[side].is_shared && !tested.empty() ? leading_columns(std::ranges::max(tested) + 1) : tested;
 }
 
 ColumnList JoinSpec::kept_columns(std::uint32_t side) const {
+  if (sides[side].is_shared) return leading_columns(width(side));
   ColumnList kept = tested_columns(side);
   std::vector<bool> is_kept(width(side));
   for (const std::uint32_t column : kept) is_kept[column] = true;

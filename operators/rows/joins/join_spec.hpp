@@ -38,6 +38,7 @@ struct JoinSide {
   RowTypePtr type;
   KeyColumns key;          // the keys of both sides have the same storage and scale
   std::string state = {};  // describes its kept_columns(), for the name of its table
+  bool is_shared = false;  // its rows are those of a shared index, which stores all columns in their order
 };
 
 struct JoinSpec {
@@ -64,6 +65,8 @@ struct JoinSpec {
   std::string state_of(std::uint32_t side) const;
 };
 
+/// 0, 1, ..., count - 1.
+ColumnList leading_columns(std::size_t count);
 /// Returns a hash that is equal for column lists whose packed rows are compatible. It is stored.
 std::uint32_t layout_of(const Fields& fields);
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <memory>
-#include <numeric>
 #include <utility>
 
 #include <weir/base/mapped.hpp>
@@ -202,11 +201,7 @@ class MultiwayJoin final : public ContextOperator {
 
 }  // namespace
 
-ColumnList MultiwayJoinSpec::Input::stored_columns() const {
-  ColumnList columns(stored);
-  std::iota(columns.begin(), columns.end(), 0U);
-  return columns;
-}
+ColumnList MultiwayJoinSpec::Input::stored_columns() const { return leading_columns(stored); }
 
 OperatorFactory multiway_join(MultiwayJoinSpec spec) {
   WEIR_CHECK(spec.inputs.size() <= MultiwayJoinSpec::kMostInputs, "a multi-way join has too many inputs:", spec.inputs.size());

@@ -9,8 +9,7 @@
 #include <weir/rows/hot_key_index.hpp>
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_output.hpp>
-#include <weir/rows/row_log.hpp>
-#include <weir/rows/stored_deadlines.hpp>
+#include <weir/rows/shared_index.hpp>
 #include <weir/rows/update_matches.hpp>
 #include <weir/rows/withheld_rows.hpp>
 
@@ -38,43 +37,51 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     ContextOperator::open(context);
     output_.open(context);
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      kept_[side].open(context, spec_, side, retention_[side]);
-      if (HotKeyIndex::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side], output_).open(context);
+      if (is_shared(side)) {
+        kept_[side] = rows_of_shared_index(context);
+        continue;
+      }
+      kept_[side] = &own_[side];
+      kept_[side]->open(context, spec_, side, retention_[side]);
+      if (HotKeyIndex::helps(spec_)) hot_[side].emplace(spec_, side, *kept_[side], output_).open(context);
       if (at_end_ && counts_matches(spec_.type, side) && spec_.type != JoinType::Semi)
         unmatched_[side].emplace(context.state(), spec_.state_of(side) + ", without a partner");
     }
-    if (has_ttl()) context.wake_at(context.now());  // restored rows must expire even without input
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      if (JoinLog* log = kept_[side].log()) log->catch_up();
+      if (JoinLog* log = own_[side].log()) log->catch_up();
       if (hot_[side]) hot_[side]->clear();
     }
   }
   void before_snapshot(CheckpointId) override {
-    for (SideState& kept : kept_) kept.take_restored();
+    for (SideState& kept : own_) kept.take_restored();
   }
 
   void process(BatchPtr batch, std::uint32_t side) override {
     const RowBatch& in = rows_of(*batch);
     inputs_[side].assign(in);
-    for (SideState& kept : kept_) kept.fetch(inputs_[side].keys());
-    expire(context().now(), std::numeric_limits<std::size_t>::max());
+    for (SideState* kept : kept_) {
+      WEIR_CHECK(kept != nullptr, "a join is not chained to its shared index");
+      kept->fetch(inputs_[side].keys());
+      kept->expire(context().now());
+    }
     output_.begin(side, in.columns, in.size());
     for (std::optional<HotKeyIndex>& hot : hot_) {
       if (hot) hot->begin(in, side);
     }
-    ProbedRows* const probed = kept_[1 - side].probed();
+    ProbedRows* const probed = kept_[1 - side]->probed();
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kMatchesPerCall && (row == 0 || !context().output_full());) {
       const std::size_t first = row;
       row = find_matches(in, side, first);
-      if (kept_[side].log() == nullptr && makes_pairs(spec_.type)) kept_[side].counted().prepare_changes(inputs_[side], first, row);
+      if (kept_[side]->log() == nullptr && makes_pairs(spec_.type) && !is_shared(side))
+        kept_[side]->counted().prepare_changes(inputs_[side], first, row);
       seen += matches_.size();
       output_.test(matches_);
       seen += join_probes(in, side);
-      if (kept_[1 - side].ends_step()) {
+      if (kept_[1 - side]->ends_step()) {
         output_.flush();
         probed->clear();
       }
@@ -88,7 +95,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       // A source that has ended may have more input when the job is resumed.
       if (!goes_by_watermark(side) || time == EventTime::max()) continue;
-      if (kept_[side].log()->forget(time.ms) == Progress::More) return Progress::More;
+      if (kept_[side]->log()->forget(time.ms) == Progress::More) return Progress::More;
     }
     return time == EventTime::max() ? release_unmatched() : Progress::Done;
   }
@@ -99,37 +106,12 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   }
 
   Progress on_processing_time(ProcessingTime now) override {
-    constexpr std::size_t kExpiredPerStep = 16'384;  // rows: about a millisecond
-    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      if (retention_[side].time_to_live && kept_[side].log() == nullptr) kept_[side].counted().wake_expired(now.ms);
-    }
-    expire(now, kExpiredPerStep);
+    for (SideState& kept : own_) kept.expire_some(now);
     return Progress::Done;
   }
 
-  std::size_t places(std::uint32_t side) override {
-    SideState& kept = kept_[side];
-    kept.take_restored();
-    return kept.log() != nullptr ? dynamic_cast<RowLog&>(*kept.log()).places() : kept.counted().places();
-  }
-
-  /// Puts the stored values into the order of the input's columns.
-  CurrentRow row_at(std::uint32_t side, std::size_t place) override {
-    SideState& kept = kept_[side];
-    const CurrentRow stored = kept.log() != nullptr ? dynamic_cast<RowLog&>(*kept.log()).row_at(place) : kept.counted().row_at(place);
-    if (stored.copies == 0) return {};
-    const Fields& fields = spec_.sides[side].type->fields();
-    std::vector<std::string_view> values(fields.size());
-    std::string_view bytes = stored.packed;
-    for (const std::uint32_t column : spec_.sides[side].key.key) values[column] = take_value(bytes, fields[column].type);
-    for (const std::uint32_t column : spec_.kept_columns(side)) values[column] = take_value(bytes, fields[column].type);
-    CurrentRow row{"", stored.copies, stored.repeats};
-    for (const std::string_view value : values) {
-      WEIR_CHECK(!value.empty(), "a join does not store a column of its input", side);
-      row.packed += value;
-    }
-    return row;
-  }
+  std::size_t places(std::uint32_t side) override { return kept_[side]->places(); }
+  CurrentRow row_at(std::uint32_t side, std::size_t place) override { return kept_[side]->row_at(spec_, side, place); }
 
  private:
   enum class Update : std::uint8_t {
@@ -143,30 +125,16 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     Update update = Update::None;  // the next probe has the new row
   };
 
+  bool is_shared(std::uint32_t side) const { return spec_.sides[side].is_shared; }
   bool has_ttl() const { return retention_[kLeftSide].time_to_live || retention_[kRightSide].time_to_live; }
   bool goes_by_watermark(std::uint32_t side) const {
-    return retention_[side].until && !retention_[side].time_to_live && kept_[side].log() != nullptr;
-  }
-
-  void expire(ProcessingTime now, std::size_t most) {
-    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      kept_[side].take_restored();
-      const std::optional<Duration>& life = retention_[side].time_to_live;
-      expiry_time_[side] = std::max(expiry_time_[side], (now + life.value_or(kEndlessLife)).ms);
-      if (!life) continue;
-      if (JoinLog* log = kept_[side].log()) {
-        if (log->forget(now.ms) == Progress::More) context().wake_at(now);
-      } else if (const auto next = kept_[side].counted().expire(now.ms, most)) {
-        context().wake_at({*next});
-      }
-      context().wake_at(now + std::max(*life, Duration(1s)));
-    }
+    return retention_[side].until && !retention_[side].time_to_live && kept_[side]->log() != nullptr;
   }
 
   /// Fills probes_ and matches_ for the rows from `first` on. Returns the index after the last of them.
   std::size_t find_matches(const RowBatch& in, std::uint32_t side, std::size_t first) {
     JoinInput& input = inputs_[side];
-    SideState& other = kept_[1 - side];
+    SideState& other = *kept_[1 - side];
     const auto keys = input.keys_ahead(first);
     other.prepare(keys);
     probes_.clear();
@@ -179,8 +147,10 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
       }
       // A changelog that begins in the middle may update a row that it has never inserted, so shortcuts need the old row to be stored.
       const bool is_undone = input.is_undone_by_next(in, row);
-      const bool keeps_results = is_undone || (!spec_.condition.is_true() && is_same_in_next_row(in, row, in_results_[side]));
-      const bool is_silent = keeps_results && (input.matches_nothing(row) || kept_[side].counted().contains(input.key(row), input.packed(row)));
+      const bool keeps_results =
+          is_undone || ((is_shared(side) || !spec_.condition.is_true()) && is_same_in_next_row(in, row, in_results_[side]));
+      const bool is_silent = keeps_results && (is_shared(side) || input.matches_nothing(row) ||
+                                               kept_[side]->counted().contains(input.key(row), input.packed(row)));
       if (keeps_results && !is_silent && row > first) break;  // this step may be about to store it
       if ((is_undone && is_silent) || add_update(in, side, {row, false, is_silent ? Update::Silent : Update::Visible})) ++row;
     }
@@ -196,7 +166,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
     const std::size_t before = matches_.size();
     if (!inputs_[side].matches_nothing(row)) {
       if (hot_[1 - side]) hot_[1 - side]->find(row, inputs_[side].key(row), matches_);
-      else kept_[1 - side].find(inputs_[side].key(row), row, matches_);
+      else kept_[1 - side]->find(inputs_[side].key(row), row, matches_);
     }
     probes_.push_back({row, matches_.size() > before});
   }
@@ -204,7 +174,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   /// Returns false if it has taken only the retraction, because the matches of a large key come in pieces.
   bool add_update(const RowBatch& in, std::uint32_t side, const Probe& update) {
     const std::uint32_t row = update.row;
-    const SideState& other = kept_[1 - side];
+    const SideState& other = *kept_[1 - side];
     const bool has_old = probes_other_side(in, side, row);
     if (!makes_pairs(spec_.type) && (side == kLeftSide || other.has_spilled())) {
       if (has_old) add_probe(side, row);
@@ -236,9 +206,9 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
         continue;
       }
       std::int64_t match_count = join(in, side, probe->row, matches);
-      while (probe + 1 == probes_.end() && kept_[1 - side].has_more_matches() && !is_settled(side, match_count)) {
+      while (probe + 1 == probes_.end() && kept_[1 - side]->has_more_matches() && !is_settled(side, match_count)) {
         output_.flush();
-        kept_[1 - side].probed()->find_more(matches_);
+        kept_[1 - side]->probed()->find_more(matches_);
         seen += matches_.size();
         output_.test(matches_);
         match_count += join(in, side, probe->row, matches_);
@@ -251,7 +221,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   /// Emits the results of an update, whose matches are in update_.
   void join_update(const RowBatch& in, std::uint32_t side, const Probe& probe) {
     const std::uint32_t row = probe.row;
-    SideState& other = kept_[1 - side];
+    SideState& other = *kept_[1 - side];
     std::int64_t kept_matches = 0;
     const std::int64_t lost_matches = join(in, side, row, update_.lost());
     for (const JoinMatch& match : makes_pairs(spec_.type) ? update_.kept() : std::span<const JoinMatch>()) {
@@ -279,7 +249,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
 
   /// True if the probe is a left row of a semi, anti or mark join whose result can no longer change.
   bool is_settled(std::uint32_t side, std::int64_t match_count) const {
-    return !makes_pairs(spec_.type) && side == kLeftSide && match_count > 0 && kept_[kLeftSide].log() != nullptr;
+    return !makes_pairs(spec_.type) && side == kLeftSide && match_count > 0 && kept_[kLeftSide]->log() != nullptr;
   }
 
   /// Emits the result that depends on the number of all matches, and stores the probe.
@@ -300,7 +270,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
 
   /// Emits the pairs of one probe, and corrects NULL-padded results of the other side. Returns the number of matches.
   std::int64_t pair(std::uint32_t side, std::uint32_t row, Sign sign, std::span<const JoinMatch> matches) {
-    SideState& other = kept_[1 - side];
+    SideState& other = *kept_[1 - side];
     const bool other_is_preserved = preserves(spec_.type, 1 - side);
     std::int64_t match_count = 0;
     for (const JoinMatch& match : matches) {
@@ -344,7 +314,7 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   /// In a semi, anti or mark join, corrects the left rows after the first copy of a right row has arrived or its last copy was retracted.
   void correct_left_rows(std::uint32_t probe, Sign sign, std::span<const JoinMatch> matches) {
     using enum JoinOutput::Matched;
-    SideState& left = kept_[kLeftSide];
+    SideState& left = *kept_[kLeftSide];
     for (const JoinMatch& match : matches) {
       if (left.count_match(match, sign) != (sign > 0 ? 0 : 1)) continue;
       for (std::int64_t copies = left.count_of(match); copies > 0; --copies) {
@@ -357,14 +327,14 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   void keep(const RowBatch& in, std::uint32_t side, const Probe& probe, std::int64_t match_count) {
     JoinInput& input = inputs_[side];
     const Retention& retention = retention_[side];
-    if (input.matches_nothing(probe.row) || (probe.found_key && retention.other_key_is_unique)) return;
+    if (is_shared(side) || input.matches_nothing(probe.row) || (probe.found_key && retention.other_key_is_unique)) return;
     if (!counts_matches(spec_.type, side)) match_count = 0;
-    JoinLog* const log = kept_[side].log();
+    JoinLog* const log = kept_[side]->log();
     if (log == nullptr) {
       change_counted(in, side, probe.row, match_count);
       return;
     }
-    std::int64_t until = expiry_time_[side];
+    std::int64_t until = kept_[side]->expiry_time();
     if (goes_by_watermark(side)) {
       const Vector& times = in.column(retention.until->column);
       if (times.is_null(probe.row)) return;
@@ -379,8 +349,8 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   /// Returns true if it is the first copy of the row, or was the last.
   bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t match_count) {
     JoinInput& input = inputs_[side];
-    const bool is_only = kept_[side].counted().change(input, row, {in.sign(row), match_count, expiry_time_[side]});
-    if (hot_[side] && is_only) hot_[side]->changed(row, input.key(row), {{}, nullptr, kept_[side].counted().changed_slot()});
+    const bool is_only = kept_[side]->counted().change(input, row, {in.sign(row), match_count, kept_[side]->expiry_time()});
+    if (hot_[side] && is_only) hot_[side]->changed(row, input.key(row), {{}, nullptr, kept_[side]->counted().changed_slot()});
     return is_only;
   }
 
@@ -388,11 +358,11 @@ class RegularJoin final : public ContextOperator, public CurrentRows {
   std::array<Retention, 2> retention_;
   bool at_end_;
   std::array<JoinInput, 2> inputs_;
-  std::array<SideState, 2> kept_;
+  std::array<SideState, 2> own_;
+  std::array<SideState*, 2> kept_ = {};  // in own_, or in a shared index
   JoinOutput output_;
   std::array<std::optional<HotKeyIndex>, 2> hot_;
-  std::array<std::optional<WithheldRows>, 2> unmatched_;                      // in batch mode: the rows that are unmatched so far
-  std::array<std::int64_t, 2> expiry_time_ = {kEarliestTime, kEarliestTime};  // the expiry time of a row that arrives now
+  std::array<std::optional<WithheldRows>, 2> unmatched_;  // in batch mode: the rows that are unmatched so far
 
   std::array<ColumnList, 2> in_results_;  // the columns of each side that the results have
   std::vector<Probe> probes_;

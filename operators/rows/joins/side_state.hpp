@@ -15,6 +15,9 @@ class SideState {
     const bool loses_matches = counts_matches(spec.type, side) && spec.sides[1 - side].type->has_signs();
     const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
     const std::string name = spec.state_of(side);
+    context_ = &context;
+    time_to_live_ = retention.time_to_live;
+    if (time_to_live_) context.wake_at(context.now());  // restored rows must expire even without input
     if (spec.sides[side].type->has_signs() || loses_matches || each_once) {
       declare_counted_deadlines(context, name + ", counted", retention.time_to_live);
       counted_.emplace(context.state(), name + ", counted");
@@ -35,6 +38,17 @@ class SideState {
   void take_restored() {
     if (counted_) counted_->take_restored();
   }
+  /// Erases up to `most` rows whose TTL has passed, and asks the task for the next call.
+  void expire(ProcessingTime now, std::size_t most = SIZE_MAX);
+  /// The same in a timer's call, which also loads expired rows from disk.
+  void expire_some(ProcessingTime now);
+  /// The expiry time of a row that arrives now.
+  std::int64_t expiry_time() const { return expiry_time_; }
+
+  /// As in CurrentRows.
+  std::size_t places();
+  CurrentRow row_at(const JoinSpec& spec, std::uint32_t side, std::size_t place);
+
   bool has_spilled() const { return log_ != nullptr ? log_->has_spilled() : counted_->has_spilled(); }
   /// Returns the row of this key that is now in the place of an earlier match. The rows must not have spilled.
   std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const {
@@ -54,6 +68,9 @@ class SideState {
   }
 
  private:
+  OperatorContext* context_ = nullptr;
+  std::optional<Duration> time_to_live_;
+  std::int64_t expiry_time_ = kEarliestTime;
   JoinLog* log_ = nullptr;
   std::optional<CountedRows> counted_;
   ProbedRows* probed_ = nullptr;

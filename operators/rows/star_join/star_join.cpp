@@ -1,7 +1,5 @@
 #include <weir/rows/star_join.hpp>
 
-#include <numeric>
-
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/star_search.hpp>
@@ -12,11 +10,7 @@ namespace {
 class StarJoin final : public ContextOperator, public CurrentRows {
  public:
   explicit StarJoin(StarJoinSpec spec) : spec_(std::move(spec)) {
-    for (const StarJoinSpec::Input& input : spec_.inputs) {
-      ColumnList stored(input.stored);
-      std::iota(stored.begin(), stored.end(), 0U);
-      arrived_.emplace_back(input.key, std::move(stored));
-    }
+    for (const StarJoinSpec::Input& input : spec_.inputs) arrived_.emplace_back(input.key, leading_columns(input.stored));
   }
 
   void open(OperatorContext& context) override {
@@ -61,7 +55,8 @@ class StarJoin final : public ContextOperator, public CurrentRows {
 
  private:
   Progress take_restored() {
-    return std::ranges::all_of(inputs_, [](StarRows& rows) { return rows.take_restored() == Progress::Done; }) ? Progress::Done : Progress::More;
+    return std::ranges::all_of(inputs_, [](StarRows& rows) { return rows.take_restored() == Progress::Done; }) ? Progress::Done
+                                                                                                               : Progress::More;
   }
 
   bool share_key(std::size_t a, std::size_t b) const { return !spec_.inputs[a].is_broadcast && !spec_.inputs[b].is_broadcast; }

@@ -111,10 +111,12 @@ bool Task::may_overtake(const Barrier& barrier) const {
 }
 
 /// True if postponed records may be stored in the checkpoint. That is impossible at a switch, because the successor that owns a record's
-/// key is unknown, and before an operator that generates watermarks, which would not know the record's split.
+/// key is unknown, and before an operator that generates watermarks, which would not know the record's split. Nor is it possible
+/// for an operator that reads the head's state (graph/chained_readers.hpp), which alone has several inputs without being a head.
 bool Task::stores_postponed(const Barrier& barrier) const {
   if (barrier.exact() || barrier.mode == Barrier::Mode::Switching) return false;
-  return std::ranges::none_of(postponed_, [&](const Postponed& one) { return feeds_watermarks_[one.node]; });
+  return std::ranges::none_of(postponed_,
+                              [&](const Postponed& one) { return feeds_watermarks_[one.node] || nodes_[one.node].inputs.size() > 1; });
 }
 
 bool Task::passes_postponed(const Barrier& barrier) const {

@@ -5,6 +5,22 @@
 
 namespace weir {
 
+void Task::Context::collect(const MiniBatchInput& input) {
+  const auto declare_as = [&](std::uint32_t of_head) {
+    MiniBatchInput declared = input;
+    declared.input = of_head;
+    if (!task_.mini_batches_) task_.mini_batches_ = std::make_unique<MiniBatches>(task_.options_.credit.in_flight);
+    task_.mini_batches_->declare(std::move(declared));
+  };
+  if (node_ == 0) return declare_as(input.input);
+  if (task_.nodes_[node_].inputs.size() < 2) return;
+  const TaskPorts::value_type& ports = task_.nodes_.front().ports;
+  for (std::uint32_t relayed = 1; relay_port(relayed) < ports.size(); ++relayed) {
+    const PortTarget& target = ports[relay_port(relayed)].front();
+    if (target.index == node_ && target.input == input.input) declare_as(relayed);
+  }
+}
+
 void Task::Context::hold_late_records() {
   const TaskNode& node = task_.nodes_[node_];
   const std::optional<Duration> horizon = node.op->lateness_horizon();

@@ -18,7 +18,7 @@
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext, public RunningTask, public MiniBatchService {
+class Task::Context final : public OperatorContext, public RunningTask {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
       : timer_(task.environment_), task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
@@ -81,11 +81,8 @@ class Task::Context final : public OperatorContext, public RunningTask, public M
 
   JobServices& job() const override { return task_.environment_; }
   bool request_checkpoint() override { return checkpointed() && task_.environment_.request_checkpoint(); }
-  void collect(MiniBatchInput input) override {
-    if (node_ != 0) return;
-    if (!task_.mini_batches_) task_.mini_batches_ = std::make_unique<MiniBatches>(task_.options_.credit.in_flight);
-    task_.mini_batches_->declare(std::move(input));
-  }
+  void collect(const MiniBatchInput& input) override;
+  Operator& head() override { return *task_.nodes_.front().op; }
   void declare_commits(SinkCommits commits) override { commits_ = commits; }
   void note_change() override { task_.raise_demand(CheckpointDemand::Level::Changed); }
   bool awaits_aligned_barrier() const override {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/repeatability.hpp>
 #include <weir/sql/union_all.hpp>
 
@@ -86,6 +87,7 @@ class BackfillPlanner {
     roots.insert(new_readers_.begin(), new_readers_.end());
     plan_.of_new = recompute(now_, roots);
     for (const Relation* relation : plan_.of_new.computed) {
+      if (is_copy_of_index(*relation)) continue;
       if (now_.states(*relation).size() > (relation->inputs().empty() ? 1U : 0U)) plan_.rebuilt.insert(relation);
     }
     for (const auto& [table, history] : plan_.of_new.tables) {
@@ -95,6 +97,13 @@ class BackfillPlanner {
       }
     }
     plan_.rebuilt.insert(new_readers_.begin(), new_readers_.end());
+  }
+
+  /// True for a shared index that is filled from its own state. The copy has the same rows, so the other joins that read it are kept.
+  bool is_copy_of_index(const Relation& relation) const {
+    if (dynamic_cast<const SharedIndex*>(&relation) == nullptr) return false;
+    const auto derived = plan_.of_new.derived.find(&relation.input());
+    return derived != plan_.of_new.derived.end() && old_.name(derived->second.held.node) == now_.name(now_.output(relation));
   }
 
   Recomputation recompute(const ScriptVersion& version, const RelationSet& roots) const {

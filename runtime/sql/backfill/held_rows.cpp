@@ -5,6 +5,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/star_relation.hpp>
 
@@ -44,7 +45,8 @@ std::set<Fingerprint> key_fingerprints(const ScriptVersion& version, const Relat
   return {keys.begin(), keys.end()};
 }
 
-HeldRows rows_of_join_input(const ScriptVersion& old, const Relation& join, std::uint32_t number, std::optional<std::set<Fingerprint>> keys) {
+HeldRows rows_of_join_input(const ScriptVersion& old, const Relation& join, std::uint32_t number,
+                            std::optional<std::set<Fingerprint>> keys) {
   const Relation& input = join.input(number);
   const GraphEdge& edge = edge_into(old.graph(), old.states(join).back(), number);
   const std::string title = "the stored join input (" + input.text_of(first_columns(input.width())) + ")";
@@ -62,11 +64,13 @@ std::optional<std::set<Fingerprint>> plain_join_keys(const ScriptVersion& versio
 
 void add_join_sides(const ScriptVersion& old, const Join& join, std::vector<HeldRows>& found) {
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (shared_index_of(join.clause(), side) != nullptr) continue;
     const auto keys = plain_join_keys(old, join, side);
     const rows::Retention& retention = join.plan().retention[side];
     if (!keys || !rows::makes_pairs(join.clause().type) || retention.time_to_live || retention.until || retention.other_key_is_unique)
       continue;
-    if (edge_into(old.graph(), old.output(join), side).from == old.output(join.input(side))) found.push_back(rows_of_join_input(old, join, side, keys));
+    if (edge_into(old.graph(), old.output(join), side).from == old.output(join.input(side)))
+      found.push_back(rows_of_join_input(old, join, side, keys));
   }
 }
 
@@ -82,9 +86,11 @@ void add_star_inputs(const ScriptVersion& old, const StarJoin& star, std::vector
 
 /// True if the reader joins the relation on the same keys, and has no use for rows with a NULL key.
 bool joins_on(const ScriptVersion& version, const Relation* reader, const Relation& relation, const std::set<Fingerprint>& keys) {
+  if (const auto* index = dynamic_cast<const SharedIndex*>(reader)) return key_fingerprints(version, relation, index->spec().key) == keys;
   if (const auto* star = dynamic_cast<const StarJoin*>(reader)) {
     return std::ranges::all_of(first_columns(star->inputs().size()), [&](std::uint32_t number) {
-      return &star->input(number) != &relation || (number > 0 && key_fingerprints(version, relation, star->spec().links[number].key) == keys);
+      return &star->input(number) != &relation ||
+             (number > 0 && key_fingerprints(version, relation, star->spec().links[number].key) == keys);
     });
   }
   const auto* join = dynamic_cast<const Join*>(reader);
@@ -154,6 +160,9 @@ std::vector<HeldRows> held_rows_of(const ScriptVersion& old, const StateBackend&
       add_join_sides(old, *join, found);
     } else if (const auto* star = dynamic_cast<const StarJoin*>(relation.get())) {
       add_star_inputs(old, *star, found);
+    } else if (const auto* index = dynamic_cast<const SharedIndex*>(relation.get()); index != nullptr && !index->spec().time_to_live) {
+      // It comes first, because its own rows are the only source from which it can be filled without rebuilding all its readers.
+      found.insert(found.begin(), rows_of_join_input(old, *index, 0, key_fingerprints(old, *index, index->spec().key)));
     }
   }
   // Views come last: one that an upgrade has added without a backfill lacks rows that the state before it has.

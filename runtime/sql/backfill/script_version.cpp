@@ -4,6 +4,7 @@
 
 #include <weir/rows/edited_aggregate.hpp>
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/star_relation.hpp>
@@ -86,7 +87,7 @@ bool ScriptVersion::uses_watermark(const Relation& relation) const {
     if (plan.strategy == JoinPlan::Strategy::Regular) return plan.retention.front().until || plan.retention.back().until;
     return plan.strategy != JoinPlan::Strategy::Lookup;
   }
-  if (dynamic_cast<const StarJoin*>(&relation) != nullptr) return false;
+  if (dynamic_cast<const StarJoin*>(&relation) != nullptr || dynamic_cast<const SharedIndex*>(&relation) != nullptr) return false;
   const auto is_time = [](const Attribute& column) { return column.time == TimeKind::Event || column.window || column.after_watermark_ms; };
   return std::ranges::any_of(relation.inputs(), [&](const RelationPtr& input) { return std::ranges::any_of(input->columns(), is_time); });
 }

@@ -6,6 +6,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/rows/multiway_join.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join_graph.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/multiway_relation.hpp>
@@ -22,7 +23,8 @@ constexpr std::string_view kSeparateLink = "separate";
 /// Returns the relation if it is a join that the multi-way operator can compute, and otherwise null.
 const Join* as_mergeable_join(const Relation& relation) {
   const Join* const join = as_regular_join(relation);
-  if (join == nullptr || join->clause().type != JoinType::Inner || join->clause().single_match) return nullptr;
+  if (join == nullptr || join->clause().type != JoinType::Inner || join->clause().single_match || reads_shared_index(join->clause()))
+    return nullptr;
   const std::vector<JoinKey>& keys = join->plan().keys;
   const bool has_plain_key = !keys.empty() && std::ranges::none_of(keys, &JoinKey::null_matches);
   return has_plain_key && join->properties().append_only() && join->clause().condition.is_deterministic() ? join : nullptr;

@@ -4,6 +4,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join_graph.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/plan_choices.hpp>
@@ -30,6 +31,7 @@ Expression as_value_of(const Relation& input, const Expression& value) { return 
 const Join* StarShape::as_member(const Relation& relation) {
   const Join* const join = as_regular_join(relation);
   if (join == nullptr || (join->clause().type != JoinType::Inner && join->clause().type != JoinType::Left)) return nullptr;
+  if (reads_shared_index(join->clause())) return nullptr;
   const JoinPlan& plan = join->plan();
   const bool has_only_key = !plan.keys.empty() && plan.rest.empty() && std::ranges::none_of(plan.keys, &JoinKey::null_matches);
   return has_only_key && !join->clause().single_match && join->clause().condition.is_deterministic() ? join : nullptr;
@@ -62,7 +64,8 @@ bool StarShape::add(const Join& join) {
     added.parent_key.push_back(as_value_of(*inputs_[added.parent].relation, of_parent));
     added.key.push_back(as_value_of(*added.relation, key.values[kRightSide]));
   }
-  for (const std::uint32_t column : first_columns(added.relation->width())) sources.push_back({static_cast<std::uint32_t>(inputs_.size()), column});
+  for (const std::uint32_t column : first_columns(added.relation->width()))
+    sources.push_back({static_cast<std::uint32_t>(inputs_.size()), column});
   results_ = items_at(sources, join.results());
   inputs_.push_back(std::move(added));
   joins_.push_back(&join);
@@ -70,7 +73,9 @@ bool StarShape::add(const Join& join) {
 }
 
 std::string StarShape::key() const {
-  return PlanChoices::key_of(PlanChoices::kStar, weir::joined(mapped(joins_, [](const Join* join) { return sorted_join_keys(join->clause(), join->plan()); }), "; "));
+  return PlanChoices::key_of(
+      PlanChoices::kStar,
+      weir::joined(mapped(joins_, [](const Join* join) { return sorted_join_keys(join->clause(), join->plan()); }), "; "));
 }
 
 /// Gives the first input the key of this join, and puts all keys that equal it into the same order.
@@ -103,7 +108,10 @@ RelationPtr StarShape::relation(const Distribution& distribution) const {
 
   StarJoin::Spec spec{{{.key = {}, .time_to_live = joins_.front()->plan().retention[kLeftSide].time_to_live}}, ColumnList(results_.size())};
   for (std::size_t join = 0; join < joins(); ++join) {
-    spec.links.push_back({.key = {}, .parent = inputs[join + 1].parent, .is_outer = inputs[join + 1].is_outer, .is_broadcast = distribution[join] == kBroadcast,
+    spec.links.push_back({.key = {},
+                          .parent = inputs[join + 1].parent,
+                          .is_outer = inputs[join + 1].is_outer,
+                          .is_broadcast = distribution[join] == kBroadcast,
                           .time_to_live = joins_[join]->plan().retention[kRightSide].time_to_live});
   }
   // Updating inputs with the same key often change together, as the aggregates of one stream do.
@@ -122,7 +130,8 @@ RelationPtr StarShape::relation(const Distribution& distribution) const {
     if (number == 0 && spec.consolidates) find_or_append(values, inputs.front().key);
     link.results = values.size();
     for (std::size_t child = number + 1; child < inputs.size(); ++child) {
-      if (inputs[child].parent == number && spec.links[child].is_broadcast) spec.links[child].parent_key = find_or_append(values, inputs[child].parent_key);
+      if (inputs[child].parent == number && spec.links[child].is_broadcast)
+        spec.links[child].parent_key = find_or_append(values, inputs[child].parent_key);
     }
     link.stored = values.size();
     link.key = find_or_append(values, inputs[number].key);

@@ -6,6 +6,7 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/fingerprint.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/stored_join_order.hpp>
@@ -77,6 +78,15 @@ Rebuilt pruned_table(const Relation& table, const ColumnList& wanted) {
   return table.rebuilt(wanted, inputs);
 }
 
+/// The name differs from that of a join with both its sides, so that an edit which ends the sharing cannot keep half of the state.
+NamedJoinPlan in_order_of_index(const GraphBuilder& builder, const JoinClause& clause, JoinPlan plan) {
+  const std::uint32_t side = shared_index_of(clause, kLeftSide) != nullptr ? kLeftSide : kRightSide;
+  const ColumnList& key = shared_index_of(clause, side)->spec().key;
+  std::ranges::sort(plan.keys, {}, [&](const JoinKey& one) { return std::ranges::find(key, one.values[side].index()); });
+  std::string name = builder.state_name(name_of_join(clause, plan) + " with a shared index");
+  return {std::move(plan), std::move(name)};
+}
+
 std::string identity_of_table(const Relation& table) {
   return table.identity() + (table.inputs().empty() ? "" : " of " + identity_of_table(table.input()));
 }
@@ -136,6 +146,9 @@ std::array<ColumnList, 2> Join::needs_of_sides(const ColumnList& wanted) const {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) sides[side].push_back(clause_.times[side]);
     sides[kRightSide].insert(sides[kRightSide].end(), clause_.version_key.begin(), clause_.version_key.end());
   }
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (const SharedIndex* index = shared_index_of(clause_, side)) sides[side] = index->spec().stored;
+  }
   return sides;
 }
 
@@ -193,7 +206,8 @@ Description Join::describe() const { return describe_join(clause_, plan_); }
 RowStream Join::build(GraphBuilder& builder) const {
   ColumnList results = results_;
   if (clause_.type == JoinType::Mark) std::ranges::replace(results, clause_.first_column(kRightSide), clause_.width());
-  const NamedJoinPlan named = in_stored_order(builder, clause_, plan_);
+  const NamedJoinPlan named =
+      reads_shared_index(clause_) ? in_order_of_index(builder, clause_, plan_) : in_stored_order(builder, clause_, plan_);
   return add_join(builder, {*this, clause_, named.plan, std::move(results), row_type(), named.name});
 }
 

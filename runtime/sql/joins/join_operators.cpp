@@ -11,6 +11,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/hash_join_links.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/server_lookup.hpp>
 #include <weir/sql/window_extreme.hpp>
@@ -50,7 +51,7 @@ ColumnList partitioning_of_stream(const Relation& stream) {
 
 BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32_t side) {
   const Relation& relation = join.clause.side(side);
-  ColumnList columns = read_by_join(join, side);
+  ColumnList columns = shared_index_of(join.clause, side) != nullptr ? first_columns(relation.width()) : read_by_join(join, side);
   for (const std::uint32_t column : join.plan.key_columns(side)) columns.push_back(column);
   if (join.plan.strategy == JoinPlan::Strategy::Lookup) {
     for (const std::uint32_t column : partitioning_of_stream(relation)) columns.push_back(column);
@@ -87,7 +88,8 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
 
 rows::JoinSpec spec_of_join(const JoinToBuild& join, const std::array<BuiltSide, 2>& sides) {
   rows::JoinSpec spec{.type = join.clause.type, .sides = {}, .null_matches = {}, .condition = {}, .results = {}, .output = join.output};
-  for (const std::uint32_t side : {kLeftSide, kRightSide}) spec.sides[side] = {sides[side].stream.type, sides[side].key};
+  for (const std::uint32_t side : {kLeftSide, kRightSide})
+    spec.sides[side] = {sides[side].stream.type, sides[side].key, "", shared_index_of(join.clause, side) != nullptr};
   const bool temporal = join.plan.strategy == JoinPlan::Strategy::Temporal;  // in Flink a NULL key finds the version of the key NULL
   for (const JoinKey& key : join.plan.keys) spec.null_matches.push_back(key.null_matches || temporal);
   ColumnList mapping = sides[kLeftSide].mapping;
@@ -290,7 +292,10 @@ RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
     made.make = rows::bounded_lookup({spec, made.inputs.front().partitioned_by});
     made.starts_task = true;
   } else {
-    for (const BuiltSide& side : sides) made.inputs.push_back(partitioned_by(side.stream, side.key.partitioned_by));
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      made.inputs.push_back(partitioned_by(sides[side].stream, sides[side].key.partitioned_by));
+      if (spec.sides[side].is_shared) made.inputs.back().kind = RowInput::Kind::Chained;
+    }
     made.make = join.plan.is_hash_join ? operator_of_hash_join(builder.links(), join, spec, sides[clause.build_side])
                                        : builder.mini_batched(operator_of_streams(join, spec, sides), consolidated_sides(join, sides));
     made.partitioned_by = partitioning_of_results(spec);

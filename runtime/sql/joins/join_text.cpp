@@ -5,6 +5,7 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/determinism.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/window_extreme.hpp>
 #include <weir/sql/windowing.hpp>
@@ -78,7 +79,9 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
   } else if (clause.side(kLeftSide).columns()[plan.times[kLeftSide]].time == TimeKind::Processing) {
     description.depends_on(Dependency::Kind::ProcessingTime, "an interval join");
   }
-  for (const std::uint32_t side : {kLeftSide, kRightSide}) description.states.push_back(note_on_side(clause, plan, side));
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (shared_index_of(clause, side) == nullptr) description.states.push_back(note_on_side(clause, plan, side));
+  }
   if (plan.strategy == JoinPlan::Strategy::Temporal) {
     const std::string key = clause.side(kRightSide).text_of(plan.key_columns(kRightSide));
     description.states.push_back({"a version per " + key, text_of_ttl(clause.time_to_live[kRightSide])});

@@ -4,6 +4,7 @@
 
 #include <weir/connectors/refused_rows.hpp>
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/graph/chained_readers.hpp>
 #include <weir/graph/shared_source.hpp>
 #include <weir/operators/version_funnel.hpp>
 #include <weir/rows/calc_operator.hpp>
@@ -121,6 +122,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
                                                                   : InputChannel::Kind::Ordinary;
     graph_.edges.push_back({input.stream.node, input.stream.port, id, number, holding(routing_of(input, node, fusable), input.stream.type),
                             input.stream.type.get(), channel});
+    if (input.kind == RowInput::Kind::Chained) graph_.edges.back().routing = chained_routing();  // the head's own input holds the type
     if (input.kind == RowInput::Kind::Hash) graph_.edges.back().key_routing = rows::key_routing(input.partitioned_by);
   }
   const bool is_view = node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
@@ -175,6 +177,8 @@ void GraphBuilder::set_parallelism(GraphNode& node, const std::vector<RowInput>&
     node.parallelism = node.most_parallelism = 1;
     return;
   }
+  if (const auto head = std::ranges::find(inputs, RowInput::Kind::Chained, &RowInput::kind); head != inputs.end())
+    node.parallelism = graph_.nodes[head->stream.node].parallelism;
   if (node.parallelism || std::ranges::count(inputs, RowInput::Kind::Hash, &RowInput::kind) > 0) return;
   const GraphNode* widest = nullptr;
   for (const RowInput& input : inputs) {
@@ -204,6 +208,7 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
         notes.push_back("hash-partitioned by " + names_of_columns(input.stream, input.partitioned_by) + (stays ? " (no shuffle)" : ""));
       return stays ? forward_routing() : rows::key_routing(input.partitioned_by);
     }
+    case RowInput::Kind::Chained:
     case RowInput::Kind::Forward: break;
   }
   if (as_parallel) return forward_routing();

@@ -39,7 +39,7 @@ struct RowStream {
 
 /// A stream, and how it reaches the tasks of an operator.
 struct RowInput {
-  enum class Kind : std::uint8_t { Forward, Hash, OneTask, Broadcast, Versions };
+  enum class Kind : std::uint8_t { Forward, Hash, OneTask, Broadcast, Versions, Chained };
   RowStream stream;
   Kind kind = Kind::Forward;
   ColumnList partitioned_by = {};  // for rows::KeyColumns; empty unless Hash

@@ -16,6 +16,7 @@
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/filter_pushdown.hpp>
 #include <weir/sql/hash_aggregation.hpp>
+#include <weir/sql/index_sharing.hpp>
 #include <weir/sql/join_merging.hpp>
 #include <weir/sql/join_ordering.hpp>
 #include <weir/sql/over_window.hpp>
@@ -156,14 +157,7 @@ class Optimiser {
     merge_calcs();
     if (order_joins(plan_, ordering)) tidy_ordered_joins();
     if (plan_.batch_operators) use_batch_operators();
-    prune_columns();
-    merge_calcs();
-    prune_columns();
-    merge_calcs();
-    share_equals();
-    if (plan_.batch_operators) rewrite([](const Relation&, const RelationPtr& now) { return with_hash_aggregates(now); });
-    if (!plan_.batch_operators) merge_stars(plan_, ordering);
-    if (!plan_.batch_operators) merge_joins(plan_, ordering);
+    else arrange_join_state(ordering);
     limit_ranks();
     narrow_scans();
     send_upserts();
@@ -223,22 +217,39 @@ class Optimiser {
     BatchRewriter rewriter(plan_.sinks);
     rewrite([&](const Relation& old, const RelationPtr& now) { return rewriter.rewrite(old, now); });
     merge_calcs();
+    prune();
+    rewrite([](const Relation&, const RelationPtr& now) { return with_hash_aggregates(now); });
+  }
+
+  /// Shared indexes must be in place before columns are pruned, but are chosen among the joins that remain after merging. A new job that
+  /// gets some is therefore planned twice.
+  void arrange_join_state(JoinOrdering& ordering) {
+    const LogicalPlan unpruned = plan_;
+    const PlanChoices ordered = ordering.made;
+    const auto arrange = [&](const PlanChoices& choices) {
+      plan_ = unpruned;
+      ordering.made = ordered;
+      if (choices.has(PlanChoices::kIndex)) ordering.made.trees.merge(share_indexes(plan_, choices.trees));
+      prune();
+      merge_stars(plan_, ordering);
+      merge_joins(plan_, ordering);
+    };
+    arrange(ordering.stored);
+    if (!ordering.chooses_freely()) return;
+    if (const PlanChoices indexes{.trees = choose_shared_indexes(plan_, ordering.sizes)}; !indexes.trees.empty()) arrange(indexes);
+  }
+
+  void prune() {
+    prune_columns();
+    merge_calcs();
+    prune_columns();
+    merge_calcs();
+    share_equals();
   }
 
   void prune_columns() {
     const Relations order = inputs_first(plan_.sinks);
-    std::unordered_map<const Relation*, ColumnList> wanted;
-    std::unordered_map<const Relation*, std::vector<ColumnList>> needs;
-    for (auto relation = order.rbegin(); relation != order.rend(); ++relation) {
-      ColumnList& own = wanted[relation->get()];
-      own = as_set(std::move(own));
-      std::vector<ColumnList>& needed = needs[relation->get()] = (*relation)->needs(own);
-      for (std::size_t i = 0; i < needed.size(); ++i) {
-        needed[i] = as_set(std::move(needed[i]));
-        ColumnList& theirs = wanted[&(*relation)->input(i)];
-        theirs.insert(theirs.end(), needed[i].begin(), needed[i].end());
-      }
-    }
+    const auto [wanted, needs] = column_usage_of(plan_.sinks);
     std::unordered_map<const Relation*, Rebuilt> made;
     Owners owners;
     for (const RelationPtr& old : order) {
@@ -409,6 +420,22 @@ Relations inputs_first(const Relations& roots) {
   std::unordered_set<const Relation*> seen;
   for (const RelationPtr& root : roots) list_inputs_first(root, seen, order);
   return order;
+}
+
+ColumnUsage column_usage_of(const Relations& roots) {
+  const Relations order = inputs_first(roots);
+  ColumnUsage usage;
+  for (auto relation = order.rbegin(); relation != order.rend(); ++relation) {
+    ColumnList& own = usage.wanted[relation->get()];
+    own = as_set(std::move(own));
+    std::vector<ColumnList>& needed = usage.needs[relation->get()] = (*relation)->needs(own);
+    for (std::size_t i = 0; i < needed.size(); ++i) {
+      needed[i] = as_set(std::move(needed[i]));
+      ColumnList& theirs = usage.wanted[&(*relation)->input(i)];
+      theirs.insert(theirs.end(), needed[i].begin(), needed[i].end());
+    }
+  }
+  return usage;
 }
 
 Readers readers_of(const Relations& roots) {

@@ -40,4 +40,11 @@ Relations inputs_first(const Relations& roots);
 using Readers = std::unordered_map<const Relation*, std::vector<const Relation*>>;
 Readers readers_of(const Relations& roots);
 
+/// The columns that the roots depend on, as ascending sets.
+struct ColumnUsage {
+  std::unordered_map<const Relation*, ColumnList> wanted;              // of each relation
+  std::unordered_map<const Relation*, std::vector<ColumnList>> needs;  // of each relation's inputs
+};
+ColumnUsage column_usage_of(const Relations& roots);
+
 }  // namespace weir::sql

@@ -13,6 +13,7 @@
 #include <weir/sql/changelog_conversion.hpp>
 #include <weir/sql/changelog_metadata.hpp>
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/index_relation.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/multiway_relation.hpp>
 #include <weir/sql/on_conflict.hpp>
@@ -187,7 +188,8 @@ class SignatureBuilder {
 
   std::string updating_input_of(const Relation& relation) const {
     const auto* join = dynamic_cast<const Join*>(&relation);
-    const bool joins_inputs = relation.inputs().size() == 2 || dynamic_cast<const StarJoin*>(&relation) != nullptr;
+    const bool joins_inputs = relation.inputs().size() == 2 || dynamic_cast<const StarJoin*>(&relation) != nullptr ||
+                              dynamic_cast<const SharedIndex*>(&relation) != nullptr;
     if (!joins_inputs || (join != nullptr && join->plan().strategy != JoinPlan::Strategy::Regular)) return "";
     std::vector<std::string> sides;
     for (const RelationPtr& side : relation.inputs()) {
