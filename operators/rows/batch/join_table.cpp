@@ -29,6 +29,8 @@ JoinTable::JoinTable(const JoinSpec& spec, std::uint32_t build_side, MarkedRows&
       condition_(spec.condition, {}),
       tested_(columns_of(spec.condition)) {
   condition_.open(context);
+  if (!spec.condition.is_true() && spec.condition.is_deterministic())
+    ranges_.emplace(JoinRanges::of(spec, build_side), index_, build.columns, context);
 }
 
 std::size_t JoinTable::probe(const Vectors& columns, std::size_t size) {
@@ -63,16 +65,23 @@ std::size_t JoinTable::join_repeated_keys() {
   const bool marks_keys = !makes_pairs(spec_.type) && spec_.condition.is_true();
   std::size_t seen = 0;
   std::uint32_t row = 0;
-  for (bool is_full = false; row < firsts_.size() && !is_full; ++row) {
+  bool is_full = false;
+  const auto add_pair = [&](std::uint32_t match) {
+    probe_rows_.push_back(row);
+    build_rows_.push_back(match);
+    if (probe_rows_.size() < kPairsPerStep) return;
+    join_pairs();
+    seen += kPairsPerStep;
+    is_full = seen >= kPairsPerProbe || context_.output_full();
+  };
+  if (ranges_) ranges_->begin(probe_, firsts_.size());
+  for (; row < firsts_.size() && !is_full; ++row) {
     if (marks_keys && firsts_[row] != kNoRow && build_.marks[firsts_[row]] != 0) continue;
-    for (std::uint32_t match = firsts_[row]; match != kNoRow; match = index_.next(match)) {
-      probe_rows_.push_back(row);
-      build_rows_.push_back(match);
-      if (probe_rows_.size() < kPairsPerStep) continue;
-      join_pairs();
-      seen += kPairsPerStep;
-      is_full = seen >= kPairsPerProbe || context_.output_full();
+    if (const RowNumbers* candidates = ranges_ ? ranges_->find(row, firsts_[row]) : nullptr) {
+      std::ranges::for_each(*candidates, add_pair);
+      continue;
     }
+    for (std::uint32_t match = firsts_[row]; match != kNoRow; match = index_.next(match)) add_pair(match);
   }
   join_pairs();
   return row;

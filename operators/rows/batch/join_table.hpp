@@ -6,7 +6,7 @@
 
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/join_spec.hpp>
-#include <weir/rows/key_index.hpp>
+#include <weir/rows/range_index.hpp>
 #include <weir/rows/row_segments.hpp>
 
 namespace weir::rows {
@@ -48,6 +48,7 @@ class JoinTable {
   MarkedRows& build_;
   OperatorContext& context_;
   KeyIndex index_;
+  std::optional<RangeIndex> ranges_;  // if there is a residual condition
   Evaluator condition_;
   const ColumnList tested_;  // the columns that the condition reads
   std::uint32_t next_unmatched_ = 0;

@@ -68,7 +68,6 @@ void CountedRows::take_restored() {
   });
 }
 
-/// Returns kNoSlot if the key's rows stay in the table.
 Slot CountedRows::find_or_make_large(const RowKey& key) {
   constexpr std::size_t kMostRowsOnDisk = 16;  // loading them costs about as much as starting a scan
   const Slot large = large_.keys().find(key);

@@ -62,6 +62,10 @@ class CountedRows {
   std::optional<JoinMatch> find_again(const RowKey& key, Slot slot) const;
   /// The slot of the row in the last change(), unless rows have spilled.
   Slot changed_slot() const { return changed_slot_; }
+  /// The same for a row of a large key.
+  std::string_view changed_position() const { return large_.changed_position(); }
+  /// The key must have been fetched. Returns kNoSlot if its rows stay in the table.
+  Slot find_or_make_large(const RowKey& key);
   /// Returns the number of copies of the row.
   std::int64_t count_of(const JoinMatch& match) const {
     return ProbedRows::is_source_of(match) ? large_.counts_of(match).count : read(*table_, match.number).count;
@@ -110,7 +114,6 @@ class CountedRows {
   void unlink(const RowTable& table, Slot slot);
   bool change_entry(const RowKey& whole, std::uint64_t key_hash, const Change& change);
   void find_in_table(const RowKey& key, std::uint32_t probe, JoinMatches& found) const;
-  Slot find_or_make_large(const RowKey& key);
 
   Options options_;
   SlotRings by_key_;

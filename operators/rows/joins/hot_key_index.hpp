@@ -5,12 +5,14 @@
 //   - In a semi, anti or mark join of append-only sides, a matched left row is no longer a candidate, and a new left row stops at its first
 //     match.
 //
-// Indexes exist only in memory, and only until the side spills to disk. One is built when its key has been scanned often enough to pay for
-// it. All are discarded once enough rows have arrived to amortize rebuilding them, which frees the entries of expired rows. Not thread-safe.
+// Indexes are in memory until the side spills, and on disk from then on. No checkpoint contains them. One is built when its key has been
+// scanned often enough to pay for it. All are discarded once enough rows have arrived to amortize rebuilding them, which frees the entries of
+// expired rows. Not thread-safe.
 #pragma once
 
 #include <map>
 
+#include <weir/rows/disk_intervals.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/join_ranges.hpp>
 #include <weir/rows/side_state.hpp>
@@ -25,7 +27,7 @@ class HotKeyIndex {
 
   /// Borrows the side's rows, and the output, with which it unpacks and tests rows.
   HotKeyIndex(const JoinSpec& spec, std::uint32_t side, SideState& stored, JoinOutput& output);
-  void open(const OperatorContext& task);
+  void open(OperatorContext& task);
 
   /// Sets the batch, of either side, to whose rows the following calls refer. The output must begin it too.
   void begin(const RowBatch& batch, std::uint32_t side);
@@ -52,13 +54,25 @@ class HotKeyIndex {
     static Int128 combine(Int128 a, Int128 b) { return std::max(a, b); }
   };
   using Tree = SummaryTree<Entry>;
-  using Index = std::vector<Tree>;  // by alternative
+  /// The intervals of one alternative. On disk, their values are the positions of the rows in a large key.
+  struct Intervals {
+    Tree in_memory = {};
+    DiskIntervals::Set on_disk = {};
+  };
+  using Index = std::vector<Intervals>;  // by alternative
 
   Index* index_of(const RowKey& key);
   bool evaluate(RangeEnds JoinRanges::Alternative::* ends, const Vectors& columns, std::size_t size);
   void count_scan(const RowKey& key, std::span<const JoinMatch> all);
   void edit(Index& index, std::size_t row, const JoinMatch& place, Sign sign);
-  void search(Tree& tree, const JoinInterval& range, const RowKey& key, std::uint32_t probe);
+  bool add_all(Index& index, std::span<const JoinMatch> all);
+  void build_on_disk(const RowKey& key);
+  void add_on_disk(Index& index, std::size_t row, std::string_view position);
+  bool search(Intervals& intervals, const JoinInterval& range, const RowKey& key);
+  void search_in_memory(Tree& tree, const JoinInterval& range, const RowKey& key);
+  bool search_on_disk(const DiskIntervals::Set& set, const JoinInterval& range, const RowKey& key);
+  bool is_candidate(const std::optional<JoinMatch>& match) const;
+  bool offer(JoinMatch match);
   void remove_duplicates();
 
   std::uint32_t side_;
@@ -68,12 +82,20 @@ class HotKeyIndex {
   bool one_is_enough_;
   bool drops_matched_;
   bool is_disabled_ = false;
+  bool has_spilled_ = false;
+  StateDisk* disk_ = nullptr;
+  std::optional<DiskIntervals> on_disk_;
+  std::map<std::string, std::uint64_t> unindexed_;     // the keys to index on disk before the next batch, with their hashes
   std::map<std::string, Index, std::less<>> indexes_;  // by key
   std::map<std::uint64_t, std::uint32_t> scans_;       // by the hash of a hot key without an index
   std::size_t credit_ = 0;                             // how many more rows may arrive before the indexes are discarded
   const RowBatch* batch_ = nullptr;
   RangeEnds JoinRanges::Alternative::* unevaluated_ = nullptr;  // the ends that are still to be computed for the batch
-  JoinMatches offered_;                                         // the candidates of one probe
+
+  // The current search.
+  std::uint32_t probe_ = 0;
+  JoinMatches offered_;
+  std::size_t tested_together_ = 0;  // if one match is enough
 };
 
 }  // namespace weir::rows

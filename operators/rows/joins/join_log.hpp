@@ -48,7 +48,6 @@ class JoinLog {
   virtual bool has_spilled() const = 0;
   /// Returns the row of an earlier match, whose time must be after gone_until().
   virtual JoinMatch find_again(const JoinMatch& place) const = 0;
-  /// Only until rows spill.
   virtual bool is_marked(const JoinMatch& match) const = 0;
 
   struct KeyAndTime {

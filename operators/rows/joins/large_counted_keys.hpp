@@ -35,6 +35,8 @@ class LargeCountedKeys {
   /// As in CountedRows. `change.count` is the sign.
   bool change(Slot large, std::string_view row, const Counts& change);
   bool contains(Slot large, std::string_view row) { return !keys_.find_row(place_of(large, row)).empty(); }
+  /// Of the row in the last change().
+  std::string_view changed_position() const { return position_; }
   /// False if all rows have expired.
   bool has_rows(Slot large);
   Counts counts_of(const JoinMatch& match) const { return LargeKeys::struct_in<Counts>(probed_.row_of(match).bytes()); }

@@ -79,6 +79,10 @@ void LargeLogKeys::find(Slot large, TimeRange range, std::uint32_t probe, JoinMa
   probed_.find({large, LogPosition{range.from, 0}.bytes()}, last, probe, found);
 }
 
+LargeLogKeys::Row LargeLogKeys::row_of(const JoinMatch& match) const {
+  return log_row_of(probed_.row_of(match).place.position, probed_.row_of(match).bytes());
+}
+
 bool LargeLogKeys::mark(const JoinMatch& match) {
   if (match.number == kJustAdded) {
     if (std::exchange(added_value_.front(), 1) != 0) return false;

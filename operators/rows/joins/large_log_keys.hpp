@@ -46,6 +46,10 @@ class LargeLogKeys {
   JoinMatch add(Slot large, const Row& row);
   void find(Slot large, TimeRange range, std::uint32_t probe, JoinMatches& found);
   bool mark(const JoinMatch& match);
+  /// Returns the row of a match from probed().
+  Row row_of(const JoinMatch& match) const;
+  /// Of the row in the last add().
+  std::string_view added_position() const { return added_position_; }
 
   /// If the log is read in order, a key is due with its first row, and this function removes and visits its next few rows.
   void take_first(Slot large, const Visit& visit);

@@ -105,16 +105,16 @@ void PagedRowLog::fetch(std::span<const RowKey> keys) {
 }
 
 JoinMatch PagedRowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
-  Slot large = large_->keys().find(key);
-  if (large == kNoSlot) large = make_large_if_full(key);
+  const Slot large = find_or_make_large(key);
   return large == kNoSlot ? add_to_page(key, time, row) : large_->add(large, {.time = time, .packed = row});
 }
 
 /// While the table is in memory, the size of a page matters only to searches by time, and it is checked for a sample of the rows.
-Slot PagedRowLog::make_large_if_full(const RowKey& key) {
+Slot PagedRowLog::find_or_make_large(const RowKey& key) {
   constexpr std::size_t kMostRowsOnDisk = 2 * LargeLogKeys::kTakenRows;  // loading them costs about as much as starting a scan
   constexpr std::size_t kMostRowsSearched = 256;                         // so does a search through these
   constexpr std::uint64_t kRowsPerCheck = 32;
+  if (const Slot large = large_->keys().find(key); large != kNoSlot) return large;
   const bool is_on_disk = table_->is_on_disk();
   if (!is_on_disk && (!use_.is_searched_by_time || hash_integer(next_number_) % kRowsPerCheck != 0)) return kNoSlot;
   const std::size_t most = is_on_disk ? kMostRowsOnDisk : kMostRowsSearched;
@@ -162,7 +162,10 @@ JoinMatch PagedRowLog::find_again(const JoinMatch& place) const {
   return JoinMatch{PagedRow::of(table_->value(place.number)).row, nullptr, place.number};
 }
 
-bool PagedRowLog::is_marked(const JoinMatch& match) const { return table_->find(PagedKeys(table_->key(match.number)).mark()) != kNoSlot; }
+bool PagedRowLog::is_marked(const JoinMatch& match) const {
+  if (ProbedRows::is_source_of(match)) return large_->row_of(match).is_marked;
+  return table_->find(PagedKeys(table_->key(match.number)).mark()) != kNoSlot;
+}
 
 bool PagedRowLog::mark(const JoinMatch& match) {
   if (ProbedRows::is_source_of(match)) return large_->mark(match);

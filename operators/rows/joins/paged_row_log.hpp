@@ -37,6 +37,10 @@ class PagedRowLog final : public JoinLog, public Table {
   std::int64_t unmarked_from() const override;
   Progress forget(std::int64_t until) override;
 
+  /// Returns kNoSlot if the key's rows stay in their page.
+  Slot find_or_make_large(const RowKey& key);
+  const LargeLogKeys& large() const { return *large_; }
+
   void freeze(SnapshotMode mode) override;
   bool write_some(std::size_t budget, const ChunkSink& sink) override { return gone_.write_some(budget, sink); }
   void discard() override { gone_.discard(); }
@@ -58,7 +62,6 @@ class PagedRowLog final : public JoinLog, public Table {
   /// Returns true if the RowLog whose checkpoint is being restored had already removed such a row.
   bool was_gone(std::uint64_t hash, std::int64_t time) const;
   JoinMatch add_to_page(const RowKey& key, std::int64_t time, std::string_view row);
-  Slot make_large_if_full(const RowKey& key);
   void take_back_due(std::int64_t until);
   Progress erase_large_rows();
   void enqueue(const RowTable& table, Slot slot);

@@ -37,15 +37,44 @@ ProbedRows::Range ProbedRows::read(const LargeKeys::Place& first, std::string_vi
   Range range{std::string(first.position), rows_.size(), 0, true};
   const std::size_t most_bytes = bytes_ + kPieceBytes;
   keys_.scan(first, [&](std::string_view position, std::string_view value) {
-    const std::span<char> copied = copy(position);
-    rows_.push_back({{first.large, {copied.data(), copied.size()}}, copy(value)});
-    bytes_ += sizeof(Row) + position.size() + value.size();
+    add({first.large, position}, value);
     const bool has_enough = !last.empty() && position > last && ahead-- == 0;
     range.is_at_end = !has_enough && (bytes_ < most_bytes || rows_.size() == range.first + 1);
     return range.is_at_end;
   });
   range.end = rows_.size();
   return range;
+}
+
+/// A row that has also been read singly shares that copy's value, so that a change is seen through both.
+void ProbedRows::add(const LargeKeys::Place& place, std::string_view value) {
+  const auto single = singles_.find({place.large, place.position});
+  const std::span<char> position = copy(place.position);
+  rows_.push_back(
+      {{place.large, {position.data(), position.size()}}, single != singles_.end() ? rows_[single->second].value : copy(value)});
+  bytes_ += sizeof(Row) + position.size() + value.size();
+}
+
+std::optional<std::size_t> ProbedRows::number_of(const LargeKeys::Place& place) const {
+  if (const auto single = singles_.find({place.large, place.position}); single != singles_.end()) return single->second;
+  const auto range = ranges_.find(place.large);
+  if (range == ranges_.end()) return std::nullopt;
+  const std::span<const Row> rows = std::span(rows_).first(range->second.end).subspan(range->second.first);
+  const auto row = std::ranges::partition_point(rows, [&](const Row& one) { return one.place.position < place.position; });
+  if (row == rows.end() || row->place.position != place.position) return std::nullopt;
+  return &*row - rows_.data();
+}
+
+std::optional<JoinMatch> ProbedRows::find_at(const LargeKeys::Place& place) {
+  const std::size_t number = number_of(place).value_or(rows_.size());
+  if (number == rows_.size()) {
+    const std::string_view value = keys_.find_row(place);
+    if (value.empty()) return std::nullopt;
+    add(place, value);
+    singles_.emplace(std::pair(place.large, rows_.back().place.position), number);
+  }
+  const std::optional<std::string_view> packed = unwrap_(rows_[number]);
+  return packed ? std::optional(JoinMatch{*packed, nullptr, static_cast<std::uint32_t>(kFirstNumber + number)}) : std::nullopt;
 }
 
 std::span<char> ProbedRows::copy(std::string_view bytes) {
@@ -64,7 +93,8 @@ void ProbedRows::find_more(JoinMatches& found) {
 }
 
 void ProbedRows::clear() {
-  if (ranges_.empty()) return;
+  if (ranges_.empty() && singles_.empty()) return;
+  singles_.clear();
   blocks_.resize(std::min<std::size_t>(blocks_.size(), 1));
   if (!blocks_.empty()) blocks_.front().clear();
   bytes_ = 0;

@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -33,6 +34,12 @@ class ProbedRows {
 
   /// Appends the matches from `first` up to and including the position `last`, or to the key's end if that is empty.
   void find(const LargeKeys::Place& first, std::string_view last, std::uint32_t probe, JoinMatches& found);
+  /// Reads a single row. The result is empty if the row is absent or hidden.
+  std::optional<JoinMatch> find_at(const LargeKeys::Place& place);
+  /// True if no more single rows should be read before clear().
+  bool is_full() const { return bytes_ >= 8 * kPieceBytes; }
+  LargeKeys& keys() const { return keys_; }
+
   /// True if the last search has more matches. The next call must then be find_more() or clear().
   bool has_more() const { return rest_.has_value(); }
   /// Replaces `found` by the next piece, and frees all earlier rows.
@@ -45,7 +52,7 @@ class ProbedRows {
   static bool is_source_of(const JoinMatch& match) { return match.bucket == nullptr && match.number >= kFirstNumber; }
   const Row& row_of(const JoinMatch& match) const { return rows_[match.number - kFirstNumber]; }
   /// True if its key was read more than once, so that another copy of the row may have been changed.
-  bool may_be_outdated(const Row& row) const { return ranges_.at(row.place.large).is_repeated; }
+  bool may_be_outdated(const Row& row) const { return ranges_.contains(row.place.large) && ranges_.at(row.place.large).is_repeated; }
   /// Writes a row whose value the caller has changed.
   void write_back(const Row& row) { keys_.put_row(row.place, row.bytes()); }
 
@@ -70,6 +77,8 @@ class ProbedRows {
 
   bool reaches(const Range& range, std::string_view last) const;
   Range read(const LargeKeys::Place& first, std::string_view last, std::size_t ahead);
+  void add(const LargeKeys::Place& place, std::string_view value);
+  std::optional<std::size_t> number_of(const LargeKeys::Place& place) const;
   std::span<char> copy(std::string_view bytes);
 
   LargeKeys& keys_;
@@ -77,7 +86,8 @@ class ProbedRows {
   std::deque<std::string> blocks_;  // never reallocated
   std::size_t bytes_ = 0;
   std::vector<Row> rows_;
-  std::unordered_map<Slot, Range> ranges_;  // the last one read for each key
+  std::unordered_map<Slot, Range> ranges_;                            // the last one read for each key
+  std::map<std::pair<Slot, std::string_view>, std::size_t> singles_;  // the index in rows_ of each row that find_at() has read
   std::optional<Search> rest_;
 };
 

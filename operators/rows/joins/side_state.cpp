@@ -1,5 +1,6 @@
 #include <weir/rows/side_state.hpp>
 
+#include <weir/rows/paged_row_log.hpp>
 #include <weir/rows/row_log.hpp>
 
 namespace weir::rows {
@@ -20,6 +21,21 @@ void SideState::expire_some(ProcessingTime now) {
   constexpr std::size_t kExpiredPerStep = 16'384;  // rows: about a millisecond
   if (time_to_live_ && counted_) counted_->wake_expired(now.ms);
   expire(now, kExpiredPerStep);
+}
+
+bool SideState::make_large(const RowKey& key) {
+  fetch({&key, 1});
+  return (log_ != nullptr ? static_cast<PagedRowLog*>(log_)->find_or_make_large(key) : counted_->find_or_make_large(key)) != kNoSlot;
+}
+
+std::optional<JoinMatch> SideState::find_at(const LargeKeys::Place& place) const {
+  const std::optional<JoinMatch> match = probed_->find_at(place);
+  const bool has_expired = match && log_ != nullptr && static_cast<PagedRowLog*>(log_)->large().row_of(*match).time <= log_->gone_until();
+  return has_expired ? std::nullopt : match;
+}
+
+std::string_view SideState::added_position() const {
+  return log_ != nullptr ? static_cast<PagedRowLog*>(log_)->large().added_position() : counted_->changed_position();
 }
 
 std::size_t SideState::places() {

@@ -54,6 +54,12 @@ class SideState {
   std::optional<JoinMatch> find_again(const RowKey& key, const JoinMatch& place) const {
     return log_ != nullptr ? log_->find_again(place) : counted_->find_again(key, place.number);
   }
+  // Once rows have spilled, only those of large keys have lasting positions.
+  /// Returns false if the key has too few rows. No match may be in use.
+  bool make_large(const RowKey& key);
+  /// Empty if the row has been retracted or has expired.
+  std::optional<JoinMatch> find_at(const LargeKeys::Place& place) const;
+  std::string_view added_position() const;
 
   void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->fetch(keys); }
 
