@@ -8,6 +8,7 @@
 #include <weir/base/text_input.hpp>
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir {
 namespace {
@@ -67,6 +68,7 @@ void CommittedFile::open(OperatorContext& context) {
                   std::to_string(context.parallelism()) +
                   " tasks; give it .parallelism = 1, or use Files");
   }
+  context.task_services().declare_commits(SinkCommits::Batched);
   attempt_ = context.attempt();
   claim_.open(context, {WrittenFiles::Kind::One, path_.string()});
   state_ = &context.state().list<FileProgress>("file", ChunkKind::Split);

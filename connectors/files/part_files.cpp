@@ -79,6 +79,7 @@ PartFiles::PartFiles(PartOptions options, FileSystem& files)
 void PartFiles::open(OperatorContext& context) {
   use_monotonic_clock(context);
   context_ = &context;
+  context.task_services().declare_commits(SinkCommits::Batched);
   job_ = context.attempt().job;
   for (std::filesystem::path made = options_.directory;
        !files_.size(made) && made.has_relative_path(); made = directory_of(made)) {
@@ -345,6 +346,7 @@ void PartFiles::write_held() {
 
 void PartFiles::roll(OpenParts::iterator part) {
   file_of(*part).sync();
+  context_->task_services().note_change();
   own_lane().rolled.push_back(mine(part->first, part->second.number, part->second.bytes));
   open_.erase(part);
   --open_files_;

@@ -32,6 +32,7 @@ ObjectParts::~ObjectParts() = default;
 void ObjectParts::open(OperatorContext& context) {
   use_monotonic_clock(context);
   context_ = &context;
+  context.task_services().declare_commits(SinkCommits::Batched);
   stored_ = &context.state().list<StoredObject>("objects", ChunkKind::Split);
   uploader_ = std::make_unique<ObjectUploader>(writing_.server, writing_.directory, std::exchange(*stored_, {}), context);
   context.wake_at(context.now() + kLookEvery);
@@ -127,6 +128,7 @@ void ObjectParts::before_snapshot(CheckpointId checkpoint) {
 }
 
 void ObjectParts::on_complete(CheckpointId checkpoint) {
+  if (!stored_->empty()) context_->task_services().note_change();  // an open part is published by a later checkpoint
   stored_->clear();
   uploader_->release(checkpoint);
   if (!uploader_->has_published(checkpoint)) still_publishing(*context_);

@@ -9,7 +9,8 @@ namespace weir {
 
 /// What checkpoints mean to a sink; see TaskServices::declare_commits().
 enum class SinkCommits : std::uint8_t {
-  Periodic,  // it needs them at the job's interval, neither sooner nor later, like a sink that rolls files; the default
+  Periodic,  // it needs them at the job's interval, neither sooner nor later; the default
+  Batched,   // the same, but only after it has received rows or has called note_change(), like a sink that writes files
   Prompt,    // they publish its rows, and small commits do no harm
   None,      // it publishes without them
 };
@@ -19,7 +20,7 @@ struct CheckpointDemand {
     Idle,
     Changed,   // the task has processed records, or its position has moved
     Results,   // rows wait in a sink with prompt commits
-    Periodic,  // the task has a sink with periodic commits
+    Periodic,  // the task has a sink with periodic commits, or rows wait in one with batched commits
   };
   std::uint64_t after = 0;  // the task's newest checkpoint
   Level level = Level::Idle;

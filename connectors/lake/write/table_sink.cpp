@@ -5,6 +5,7 @@
 
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/graph/shared_committer.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/lake/file_uploader.hpp>
@@ -73,6 +74,7 @@ class WriterOperator final : public Operator, public RejectingSinkOperator {
 
   void open(OperatorContext& context) override {
     context_ = &context;
+    context.task_services().declare_commits(SinkCommits::Batched);
     stored_ = &context.state().list<UnsentFiles>("uploads", ChunkKind::Split);
     try {
       sink_.options.naming_table([&] { open_table(); });

@@ -1,6 +1,7 @@
 #include <weir/objects_tables/store_parts.hpp>
 
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/objects_tables/table_store.hpp>
 
 namespace weir::rows {
@@ -38,6 +39,8 @@ void StoreParts::open(OperatorContext& context) {
   }
   if (writing_.success) writing_.success->open(context);
   parts_.emplace(std::move(parts), value_type<std::string>()).open(context);
+  if (writing_.success || writing_.overwrite)
+    context.task_services().declare_commits(SinkCommits::Periodic);  // they can become due without rows
   parts_->set_header(writing_.header);
   if (thread_) thread_->start([this, &thread = *thread_] { serve(thread); });
 }

@@ -10,6 +10,7 @@
 #include <weir/base/hex.hpp>
 #include <weir/connectors/file_rows.hpp>
 #include <weir/connectors/partition_name.hpp>
+#include <weir/dataflow/task_services.hpp>
 
 namespace weir::rows {
 namespace {
@@ -118,6 +119,8 @@ void LocalParts::open(OperatorContext& context) {
   }
   parts_.emplace(options).open(context);
   if (writing_.success) writing_.success->open(context);
+  if (writing_.success || writing_.overwrite)
+    context.task_services().declare_commits(SinkCommits::Periodic);  // they can become due without rows
   commit_overwrite(0);
 }
 

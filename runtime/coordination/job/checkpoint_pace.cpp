@@ -22,13 +22,13 @@ void CheckpointPace::note_change() { level_ = std::max(level_, Level::Changed); 
 void CheckpointPace::on_demand(const CheckpointDemand& demand) {
   has_reports_ = true;
   if (demand.level != Level::Idle) is_settled_ = false;
-  if (demand.after >= triggered_ || demand.level == Level::Periodic) level_ = std::max(level_, demand.level);
+  if (demand.after >= triggered_) level_ = std::max(level_, demand.level);
 }
 
 void CheckpointPace::on_triggered(std::uint64_t checkpoint, ProcessingTime now) {
   const bool was_settled = std::exchange(is_settled_, level_ == Level::Idle && is_published_);
   if (!was_settled) idle_since_ = now;
-  if (level_ != Level::Periodic) level_ = Level::Idle;
+  level_ = Level::Idle;
   triggered_ = checkpoint;
   triggered_at_ = now;
   is_published_ = false;

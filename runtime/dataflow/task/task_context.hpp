@@ -129,6 +129,7 @@ class Task::Context final : public OperatorContext, public RunningTask {
   EventTime watermark_ = EventTime::min();
   OperatorTimer timer_;
   SinkCommits commits_ = SinkCommits::Periodic;
+  bool needs_periodic_checkpoints_ = false;
   bool awaits_switch_ = false;
   TimeSaid said_;            // to what reads the operator's outputs
   std::size_t emitted_ = 0;  // records, since the task got its channels

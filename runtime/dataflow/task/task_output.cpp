@@ -11,6 +11,11 @@ namespace {
 // is far more than an ordinary batch becomes.
 constexpr std::size_t kOverdraft = 1 << 16;
 
+CheckpointDemand::Level demand_of_records(SinkCommits commits) {
+  using enum CheckpointDemand::Level;
+  return commits == SinkCommits::Prompt ? Results : commits == SinkCommits::Batched ? Periodic : Changed;
+}
+
 }  // namespace
 
 /// From here on, what fails is the operator's, and in no record that it got.
@@ -38,7 +43,7 @@ void Task::process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
 
 void Task::call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   activate(node);
-  raise_demand(contexts_[node]->commits_ == SinkCommits::Prompt ? CheckpointDemand::Level::Results : CheckpointDemand::Level::Changed);
+  raise_demand(demand_of_records(contexts_[node]->commits_));
   if (overdrawn_) pace_.took(node, batch->size());
   if (LateRecords* late = contexts_[node]->late_; late != nullptr && !late->passes(*batch, input)) {
     late->add(std::move(batch), input);

@@ -50,7 +50,8 @@ void Task::open(std::uint32_t node) {
   SinkCommits& commits = contexts_[node]->commits_;
   if (commits == SinkCommits::None && dynamic_cast<const ChangeHolder*>(nodes_[node].op.get()) != nullptr) commits = SinkCommits::Prompt;
   const bool is_backfill = backfill::prefix_size(nodes_[node].name) > 0;  // whose phases advance with checkpoints
-  if (is_backfill || (writes_records(nodes_[node]) && commits == SinkCommits::Periodic)) raise_demand(CheckpointDemand::Level::Periodic);
+  contexts_[node]->needs_periodic_checkpoints_ = is_backfill || (writes_records(nodes_[node]) && commits == SinkCommits::Periodic);
+  if (contexts_[node]->needs_periodic_checkpoints_) raise_demand(CheckpointDemand::Level::Periodic);
   nodes_[node].metrics->check();
   contexts_[node]->hold_late_records();
   refuse_unclaimed(node);

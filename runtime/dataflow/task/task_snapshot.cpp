@@ -81,7 +81,8 @@ void Task::snapshot(const Barrier& barrier) {
   last_snapshot_ = false;
   last_frozen_ = barrier.checkpoint;
   using Level = CheckpointDemand::Level;
-  if (demand_ != Level::Periodic) demand_ = snapshot_->barrier.consistent ? Level::Idle : Level::Changed;
+  if (std::ranges::none_of(contexts_, &Context::needs_periodic_checkpoints_))
+    demand_ = snapshot_->barrier.consistent ? Level::Idle : Level::Changed;
   if (options_.flushes) transactions_->on_prepared(snapshot_->barrier);
   if (barrier.afterwards == Barrier::Afterwards::End) written_at_end_ = metrics_.records_written;
   if (barrier.afterwards == Barrier::Afterwards::Hold) held_at_ = barrier.checkpoint;

@@ -68,12 +68,11 @@ TEST_CASE("a fixed interval is never shortened, and grows while the job is idle"
   CHECK(job.period(Demand::Changed) == 1s);
 }
 
-TEST_CASE("a job with a file sink, or with workers that report nothing, keeps its interval") {
+TEST_CASE("a job with rows for a file sink, or with workers that report nothing, keeps its interval") {
   PacedJob job;
   CHECK(job.period(std::nullopt, 5) == 10s);
-  job.period(Demand::Periodic);
-  CHECK(job.period(Demand::Results) == 10s);
-  CHECK(job.period(Demand::Idle, 5) == 10s);
+  CHECK(job.period(Demand::Periodic, 5) == 10s);
+  CHECK(job.period(Demand::Idle, 5) == CheckpointPace::kLongestIdle);
 }
 
 TEST_CASE("the search for a failing record ends at its deadline, neither sooner nor later") {
