@@ -28,6 +28,7 @@ constexpr std::size_t kSpareBytes = 16 << 10;   // after a piece, for the row th
 constexpr Duration kBatchPause{20};             // of a full sink: a barrier gets through soon, and memory grows by little until then
 constexpr std::size_t kSlowedBatches = 250;     // five seconds of such pauses are worth a warning
 constexpr Duration kLookEvery{250};             // whether the thread has failed, while neither rows nor checkpoints come
+constexpr Duration kLookWhenEmpty{5000};        // the same while it has nothing to publish
 constexpr Duration kAskAgain{20};               // for a checkpoint: a request is dropped while another one is under way
 constexpr const char* kRowsTable = "staged rows";
 
@@ -303,6 +304,7 @@ void StagedSink::hand_over_pieces(CheckpointId checkpoint) {
 }
 
 void StagedSink::end_batch() {
+  context_->wake_at(context_->now() + kLookEvery);
   hear_refusals();
   opened_->refused.flush();
   if (!context_->checkpointed()) return hand_over(0);
@@ -342,9 +344,11 @@ bool StagedSink::accepts() const {
 void StagedSink::on_processing_time(ProcessingTime now) {
   hear_refusals();
   opened_->refused.flush();
-  opened_->backlog.show(opened_->outbox.status());
+  const Outbox::Status status = opened_->outbox.status();
+  opened_->backlog.show(status);
   if (finished_) ask_for_checkpoint();
-  context_->wake_at(next_batch_ > now ? next_batch_ : now + kLookEvery);
+  const bool is_empty = status.empty && !status.checking && !status.has_refused && !finished_ && rows_.empty() && pieces_.empty();
+  context_->wake_at(next_batch_ > now ? next_batch_ : now + (is_empty && accepts() ? kLookWhenEmpty : kLookEvery));
 }
 
 void StagedSink::before_snapshot(CheckpointId checkpoint) {
@@ -386,6 +390,7 @@ void StagedSink::hear_refusals() {
 
 void StagedSink::finish() {
   finished_ = true;
+  context_->wake_at(context_->now() + kLookEvery);
   ask_for_checkpoint();
 }
 

@@ -176,6 +176,11 @@ bool TopicReader::goes_on(const std::string& split) const {
   return reads_on;
 }
 
+/// The task only looks at what the watch has found.
+std::optional<Duration> TopicReader::discovery_interval() const {
+  return reading_.bounded() ? std::nullopt : std::optional(std::clamp<Duration>(reading_.look_every / 8, 250ms, 1s));
+}
+
 bool TopicReader::can_discover() const { return reading_.bounded() || !watch_->away(); }
 
 std::vector<std::string> TopicReader::splits() {

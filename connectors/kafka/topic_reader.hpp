@@ -47,7 +47,7 @@ class TopicReader : public LogSplits, public CheckpointListener, public Retained
   /// "bids/0", "bids/1", …
   std::vector<std::string> splits();
   /// Short, since splits() only asks the watch what it has found.
-  std::optional<Duration> discovery_interval() const { return reading_.bounded() ? std::nullopt : std::optional(Duration(250)); }
+  std::optional<Duration> discovery_interval() const;
   static messaging::Origin origin_of(const std::string& split) { return {split, kafka::topic_of(split), kafka::number_in(split)}; }
   std::unique_ptr<PartitionReader> open_split(const std::string& split, const SplitPosition& from,
                                               std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context);

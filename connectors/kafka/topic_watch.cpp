@@ -1,6 +1,7 @@
 #include <weir/kafka/topic_watch.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/kafka/library.hpp>
 #include <weir/kafka/partition_offsets.hpp>
@@ -10,6 +11,8 @@ namespace weir::kafka {
 namespace {
 
 constexpr Duration kBetweenLooks{250};
+constexpr Duration kBetweenIdleLooks{750};
+constexpr int kLooksUntilIdle = 20;       // with prompt answers and without a new message
 constexpr Duration kLookHolds{1'000};     // then the cluster is no longer known to answer, though no question has failed yet
 constexpr Duration kWatchTimeout{2'000};  // for a response; also bounds the time to stop the task
 constexpr Duration kMissingFor{3'000};    // until a partition counts as gone: a broker may hear late of a new one
@@ -71,7 +74,10 @@ void TopicWatch::replace(std::shared_ptr<Fetcher> fetcher) {
 
 void TopicWatch::run() {
   std::unique_lock lock(mutex_);
-  while (!stop_.wait_for(lock, kBetweenLooks, [&] { return stopping_; })) {
+  std::int64_t last_ends = 0;
+  int quiet_looks = 0;
+  while (!stop_.wait_for(lock, quiet_looks == kLooksUntilIdle ? kBetweenIdleLooks : kBetweenLooks, [&] { return stopping_; })) {
+    const Clock::time_point prompt_until = Clock::now() + (kLookHolds - kBetweenIdleLooks) / 4;
     const Views views = held_views();
     auto fetcher = fetcher_;
     lock.unlock();
@@ -80,6 +86,10 @@ void TopicWatch::run() {
     std::int64_t lag = 0;
     for (const auto& [name, view] : views) lag += view->next < 0 ? 0 : std::max<std::int64_t>(0, view->end - view->next);
     if (lag_) lag_->value.store(static_cast<double>(lag), std::memory_order_relaxed);
+    std::int64_t ends = 0;
+    for (const auto& [name, view] : views) ends += view->end;
+    const bool is_quiet = std::exchange(last_ends, ends) == ends && lag == 0 && failures_ == 0 && !away_ && Clock::now() < prompt_until;
+    quiet_looks = is_quiet ? std::min(quiet_looks + 1, kLooksUntilIdle) : 0;
     if (!views.empty()) waker_();
     lock.lock();
   }

@@ -17,8 +17,10 @@ constexpr std::size_t kMostInVain = 8;            // fetches; a new message may 
 constexpr Duration kLeaderTimeout{2'000};         // also bounds the time to stop the task
 constexpr Duration kFetchSilence{30'000};         // as long as the broker may take for any request
 constexpr Duration kLongPoll{100};                // a partition that is added meanwhile waits for its end
-constexpr Duration kLeastFetchPeriod{8};          // of a reader that has caught up; a fetch costs as much as hundreds of messages
-constexpr Duration kShortPoll{25};                // between two fetches of partitions without messages, while another one is full
+constexpr Duration kIdlePoll{1'000};              // the same for a broker that has had no messages for kIdleAfter
+constexpr Duration kIdleAfter{5'000};
+constexpr Duration kLeastFetchPeriod{10};  // of a reader that has caught up; a fetch costs as much as hundreds of messages
+constexpr Duration kShortPoll{25};         // between two fetches of partitions without messages, while another one is full
 
 std::size_t cost_of(const FetchedPartition& fetched) { return fetched.bytes.size + kFeedCost; }
 
@@ -33,6 +35,7 @@ struct DirectFetcher::Feed {
       *start.written = fetched.written;
       is_behind = fetched.committed.next < fetched.readable;
       const bool has_moved = std::exchange(next, fetched.committed.next) < fetched.committed.next;
+      if (has_moved) moved_at = std::chrono::steady_clock::now();
       starved_for = is_behind && !has_moved ? starved_for + 1 : 0;
       const bool knew_end = std::exchange(told_end, next == fetched.readable);
       if (!has_moved && (knew_end || !told_end)) return;
@@ -47,6 +50,7 @@ struct DirectFetcher::Feed {
   std::deque<FetchedPartition> queue = {};
   std::size_t bytes = 0;        // in the queue
   std::size_t starved_for = 0;  // fetches that gave none of its messages, since its next batch is large or others took the room
+  std::chrono::steady_clock::time_point moved_at = std::chrono::steady_clock::now();
   bool is_behind = true;
   bool told_end = false;  // at `next`
   bool is_over = false;   // given up, or no longer read
@@ -197,7 +201,8 @@ DirectFetcher::Feeds DirectFetcher::await_room(Feeds& feeds, FetchRequest& reque
   });
   Feeds wanted;
   if (!stopping_) std::ranges::copy_if(feeds, std::back_inserter(wanted), is_wanted);
-  request.wait = wanted.size() == feeds.size() ? kLongPoll : Duration(0);
+  const auto is_idle = [now = std::chrono::steady_clock::now()](const auto& feed) { return now - feed->moved_at > kIdleAfter; };
+  request.wait = wanted.size() < feeds.size() ? Duration(0) : std::ranges::all_of(feeds, is_idle) ? kIdlePoll : kLongPoll;
   request.partitions.clear();
   for (const auto& feed : wanted)
     request.partitions.push_back({topic_of(feed->start.partition), number_in(feed->start.partition), feed->next});

@@ -8,13 +8,17 @@ namespace weir::postgres {
 namespace {
 
 constexpr Duration kStatusEvery{250};      // far below any sensible wal_sender_timeout
-constexpr Duration kCaughtUpFor{1'000};    // a server that says nothing for longer may be away
-constexpr Duration kLogTimeout{120'000};   // a server that decodes a large transaction may be silent for half a minute
-constexpr Duration kRenewEvery{10'000};    // a smart shutdown waits for every ordinary connection
-constexpr int kCheckShare = 20;            // checks of very many tables take one part in so many of the time,
-constexpr Duration kLongestCheck{30'000};  // but are no further apart for that
-constexpr Duration kReleaseAgain{10};      // between two checks whether the server has released the slot
-constexpr int kMostReleaseChecks = 500;    // after which the next connection reports the wait
+constexpr Duration kIdleStatusEvery{750};  // once no transaction has come for kIdleAfter
+constexpr Duration kIdleAfter{5'000};
+constexpr Duration kLeastReadPeriod{10};            // of a thin stream; waking up costs as much as dozens of changes
+constexpr std::size_t kThinStreamBytes = 16 << 10;  // in such a period; far less than a socket buffers
+constexpr Duration kCaughtUpFor{1'000};             // a server that says nothing for longer may be away
+constexpr Duration kLogTimeout{120'000};            // a server that decodes a large transaction may be silent for half a minute
+constexpr Duration kRenewEvery{10'000};             // a smart shutdown waits for every ordinary connection
+constexpr int kCheckShare = 20;                     // checks of very many tables take one part in so many of the time,
+constexpr Duration kLongestCheck{30'000};           // but are no further apart for that
+constexpr Duration kReleaseAgain{10};               // between two checks whether the server has released the slot
+constexpr int kMostReleaseChecks = 500;             // after which the next connection reports the wait
 
 }  // namespace
 
@@ -63,7 +67,18 @@ Lsn LogReader::read_log_end() { return parse_lsn(queries().value(std::string("SE
 
 std::optional<std::string> LogReader::receive(Duration timeout) {
   try {
-    return log_->receive(timeout);
+    std::optional<std::string> bytes = log_->receive(Duration(0));
+    if (!bytes && period_bytes_ < kThinStreamBytes) {
+      if (const auto pause = std::chrono::ceil<Duration>(period_end_ - Clock::now()); pause > Duration(0)) session_.pause(pause);
+    }
+    if (!bytes) bytes = log_->receive(timeout);
+    if (!bytes) return bytes;
+    if (const Clock::time_point now = Clock::now(); now >= period_end_) {
+      period_end_ = now + kLeastReadPeriod;
+      period_bytes_ = 0;
+    }
+    period_bytes_ += bytes->size();
+    return bytes;
   } catch (const ServerRefusal& refusal) {
     if (refusal.report().state != "42704") throw;  // the server looks for the publication as of each change
     session_.lose(
@@ -90,7 +105,7 @@ void LogReader::send_status() {
   places_.log_end = log_end_ = end;
   const Lsn confirmed = std::min(places_.confirmed.load(), received_);
   log_->send(status_message(received_, confirmed > slot_ ? confirmed : 0));  // some servers would move the slot back
-  next_status_ = Clock::now() + kStatusEvery;
+  next_status_ = Clock::now() + (received_ >= end && Clock::now() > last_transaction_ + kIdleAfter ? kIdleStatusEvery : kStatusEvery);
 }
 
 void LogReader::check_catalog() {
@@ -108,6 +123,7 @@ void LogReader::take(const LogMessage& message) {
     case Message::Begin:
       if (message.lsn >= until_) return pass(until_);
       reach(message.lsn);
+      last_transaction_ = Clock::now();
       open_ = {message.lsn, message.xid, message.committed};
       require_same_log(overlap_->begins(*open_));
       break;

@@ -77,6 +77,9 @@ class LogReader {
   Lsn received_ = 0;  // all transactions before this have come
   Lsn log_end_ = 0;   // at the last status
   Clock::time_point next_status_;
+  Clock::time_point last_transaction_ = Clock::now();
+  Clock::time_point period_end_;  // before which a thin stream is not waited for again
+  std::size_t period_bytes_ = 0;
   Clock::time_point next_check_;
   Clock::time_point next_renewal_;
 };

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <sstream>
 #include <string>
+#include <utility>
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -16,6 +17,7 @@ namespace {
 
 constexpr std::uint64_t kBetweenSamplesUs = 20'000;  // on average; jittered, to avoid aliasing with periodic work
 constexpr std::uint64_t kQuietRounds = 25;           // idle rounds, after which sampling is five times slower
+constexpr std::uint64_t kIdleRounds = 50;            // the same without any record, after which it is 25 times slower
 constexpr std::uint64_t kRoundsPerContention = 10;
 constexpr std::size_t kMostThreadsKnown = 1024;  // stand-ins come and go
 
@@ -53,14 +55,19 @@ TaskSampler::~TaskSampler() {
 
 void TaskSampler::loop() {
   std::uint64_t last_busy = 0;  // round
+  std::uint64_t last_records = 0;
   for (;; ++round_) {
     const std::uint64_t pause_us = kBetweenSamplesUs / 2 + hash_join(0, round_) % kBetweenSamplesUs;
-    const std::chrono::microseconds pause(round_ - last_busy > kQuietRounds ? 5 * pause_us : pause_us);
+    const std::uint64_t quiet = round_ - last_busy;
+    const std::chrono::microseconds pause(pause_us * (quiet > kIdleRounds ? 25 : quiet > kQuietRounds ? 5 : 1));
     if (stopped_.wait_for(pause) == std::future_status::ready) return;
     try {
+      std::uint64_t records = 0;
       for (const std::uint32_t task : tasks_) {
+        records += board_->tasks[task].records_in + board_->tasks[task].records_read;
         if (sample(board_->tasks[task])) last_busy = round_;
       }
+      if (std::exchange(last_records, records) != records && round_ - last_busy > kQuietRounds) last_busy = round_ - kQuietRounds;
     } catch (const std::bad_alloc&) {  // at the memory limit a task should fail instead, and name its operator
       threads_.clear();
     }
