@@ -9,7 +9,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr Duration kLongestFeedPause{50};  // the most that an idle feed adds to the latency
+constexpr Duration kLongestFeedPause{60'000};  // a reply wakes the task
 constexpr Duration kFeedReconnectPause{200};
 
 }  // namespace
@@ -40,9 +40,12 @@ std::optional<std::string> ViewFeed::receive() {
   try {
     if (is_new) node_->send("V" + std::to_string(view_.job) + " " + position_ + " " + view_.name);
     std::optional<std::string> reply = node_->receive(Duration(0));
-    pause_ = reply ? Duration(0) : std::min(2 * pause_ + Duration(1), kLongestFeedPause);
+    if (is_new) watch_.emplace(node_->descriptor(), waker_);
+    if (!reply) watch_->wake_once();
+    pause_ = reply ? Duration(0) : kLongestFeedPause;
     return reply;
   } catch (const Failure&) {
+    watch_.reset();
     node_.reset();
     collected_ = {};
     pause_ = kFeedReconnectPause;

@@ -14,6 +14,7 @@
 #include <unordered_map>
 
 #include <weir/base/node_socket.hpp>
+#include <weir/connectors/readable_watch.hpp>
 #include <weir/connectors/server_wait.hpp>
 #include <weir/tables/table_connector.hpp>
 
@@ -56,11 +57,11 @@ class ViewFeed {
   };
 
   ViewFeed(RemoteView view, std::string position, OperatorContext& context)
-      : view_(std::move(view)), position_(std::move(position)), wait_(context) {}
+      : view_(std::move(view)), position_(std::move(position)), wait_(context), waker_(context.waker()) {}
 
   /// Handles at most one reply. Throws PermanentFailure if the view has lost a column that is read.
   std::optional<Update> poll();
-  /// How long to wait before the next call.
+  /// How long to wait before the next call, unless the task is woken.
   Duration pause() const { return pause_; }
 
  private:
@@ -69,7 +70,9 @@ class ViewFeed {
   RemoteView view_;
   std::string position_;
   ServerWait wait_;
+  Waker waker_;
   std::optional<NodeSocket> node_;
+  std::optional<ReadableWatch> watch_;
   std::optional<PackedProjection> projection_;
   Update collected_;
   Duration pause_{0};
