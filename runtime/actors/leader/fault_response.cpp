@@ -120,7 +120,7 @@ void FaultResponse::on_reconnected(ClusterNodeId node) {
 
 /// A frozen worker is killed by its node, but the first sign of it may be a failed link of another worker.
 void FaultResponse::find_silent_worker() {
-  constexpr Duration kSilence{3000};  // six reports
+  constexpr Duration kSilence{3000};  // two to six reports
   const auto oldest = std::ranges::min_element(heard_, {}, [](const auto& worker) { return worker.second; });
   if (oldest == heard_.end() || job_.now() - oldest->second < kSilence || change_.switches() || job_.supervisor.ending()) return;
   links_.excuse(oldest->first);

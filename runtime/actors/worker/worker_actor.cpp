@@ -8,6 +8,7 @@
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
+#include <weir/actors/metrics_report.hpp>
 #include <weir/actors/part_names.hpp>
 #include <weir/actors/part_reader.hpp>
 #include <weir/actors/part_writer_actor.hpp>
@@ -63,7 +64,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::KeepTasks)
 namespace weir {
 namespace {
 
-constexpr std::chrono::milliseconds kFiguresEvery(500);
 constexpr std::chrono::milliseconds kLinkGrace(500);
 
 std::string reason_text(const caf::error& reason) {
@@ -210,8 +210,9 @@ class Worker {
     for (std::uint32_t task = 0; task < here_.size(); ++task) {
       if (here_[task] && deployed_) figures.tasks.push_back(figures_of(task));
     }
+    combine_key_loads(figures.tasks, plan_->options.key_groups);
     tell_node(figures);
-    self_->delayed_send(self_, kFiguresEvery, ReportFigures{});
+    self_->delayed_send(self_, report_pace_.after(figures.tasks), ReportFigures{});
   }
 
   void on_down(const caf::down_msg& down) {
@@ -350,7 +351,7 @@ class Worker {
     }
     spawn_tasks();
     links_.open(deploy, attempt_->ends());
-    self_->delayed_send(self_, kFiguresEvery, ReportFigures{});  // also while it follows: a leader that does not need it ends it
+    self_->delayed_send(self_, ReportPace::kShortest, ReportFigures{});  // also while it follows: a leader that does not need it ends it
   }
 
   JobGeneration generation() const { return deploy_ ? JobGeneration{deploy_->job_hash, deploy_->generation} : JobGeneration(); }
@@ -606,6 +607,7 @@ class Worker {
   std::set<std::uint32_t> finished_;     // tasks
   CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
+  ReportPace report_pace_;
   CheckpointDemand demand_;              // as reported
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;

@@ -82,9 +82,10 @@ std::optional<Finding> restarts_of(const JobObservation& job, const JobPast& pas
                                         : "restarted " + phrase::count(count, "time") + " in " +
                                               phrase::rough_time(seconds_of(job.now_ms - restarts.front()->at_ms));
   const bool recovered = job.status == "running" && (job.checkpoints.completed_ms.value_or(0) > last.at_ms || age_ms > kNoticeLossMs);
-  Finding finding{Cause::Restarts, recovered ? Level::Warning : Level::Stuck, effect + ": " + phrase::line(last.text),
-                  "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time. Lost nodes "
-                  "and connections do not count."};
+  Finding finding{
+      Cause::Restarts, recovered ? Level::Warning : Level::Stuck, effect + ": " + phrase::line(last.text),
+      "The leader's log lists the failures. By default, the job fails when the same failure occurs a third time. Lost nodes "
+      "and connections do not count. After a failure, the job reads single records for up to 30 s, to find the one that fails."};
   const Error failure{last.text, last.details.value_or(ErrorDetails())};
   finding.place = place_of_failure(job, failure);
   finding.quoted.in_sentence = last.text;

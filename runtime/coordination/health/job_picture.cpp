@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include <weir/coordination/key_share.hpp>
 #include <weir/coordination/phrases.hpp>
 #include <weir/graph/wiring.hpp>
 #include <weir/state/key_ranges.hpp>
@@ -48,17 +49,6 @@ void add_task_span(VertexPicture& vertex, const TaskSpan& span) {
     const std::optional<SourceLag>& lag = span.chain[op].now->lag;
     if (lag && op == 0) add_lag(vertex.backlog ? *vertex.backlog : vertex.backlog.emplace(), *lag);
   }
-}
-
-/// Returns a key's share of the records that a task sends to a vertex. With too few samples, it returns that of the key's bin.
-double share_of_key(const wire::TaskFigures& sender, std::uint32_t vertex, const wire::HotKey& key, std::uint32_t key_groups) {
-  constexpr double kLeastRecords = 30;  // with fewer, chance alone makes a key look hot
-  if (key.share) return *key.share;
-  const auto bins = sender.key_loads.find(vertex);
-  const std::size_t bin = key.group >> bin_shift(key_groups);
-  if (bins == sender.key_loads.end() || bin >= bins->second.size()) return 0;
-  const double all = std::accumulate(bins->second.begin(), bins->second.end(), 0.0);
-  return all < kLeastRecords ? 0 : static_cast<double>(bins->second[bin]) / all;
 }
 
 /// With few equally frequent keys, each has a large share without being hot. The number of non-empty bins is a lower bound for the keys.

@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint64_t kLeastSpanNs = 400'000'000;  // two reports in a row
 constexpr std::uint64_t kSpanNs = 5'000'000'000;     // long enough to even out a checkpoint or a window's firing
 constexpr std::uint64_t kMarkEveryNs = 1'900'000'000;
-constexpr std::int64_t kStaleMs = 5000;  // ten reports are missing
+constexpr std::int64_t kStaleMs = 5000;  // three to ten reports are missing
 
 OperatorSpan operator_span(const OperatorProfile& before, const OperatorProfile& now, std::uint64_t span_ns) {
   const auto per_s = [&](std::uint64_t from, std::uint64_t to) {

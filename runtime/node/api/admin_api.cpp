@@ -260,7 +260,10 @@ void get_checkpoints(const JobsCall& asked) {
   answer_as_of_now(asked, with_recent(checkpoint_list(*job, live), live, asked.host.watched(job->id)));
 }
 
-void get_metrics(const JobsCall& asked) { asked.call->answer(http::kOk, metrics_text_of(asked.host)); }
+void get_metrics(const JobsCall& asked) {
+  using enum MetricsText::Detail;
+  asked.call->answer(http::kOk, metrics_text_of(asked.host, asked.call->body == kMetricsSummary ? Summary : Tasks));
+}
 
 void submit(const LeaderCall& asked) {
   with_submission(asked, [&](ClusterCommand command) { propose(asked, std::move(command), http::kCreated, http::kOk); });

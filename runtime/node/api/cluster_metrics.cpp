@@ -103,8 +103,8 @@ void write_uploads(MetricsText& text, const JobHost& host) {
 
 }  // namespace
 
-std::string metrics_text_of(const JobHost& host) {
-  MetricsText text;
+std::string metrics_text_of(const JobHost& host, MetricsText::Detail detail) {
+  MetricsText text(detail);
   text.family("weir_build_info", Type::Gauge, "The leader's version of Weir; always 1.");
   text.sample({{"version", kVersion}}, 1);
   const std::vector<api::NodeInfo> nodes = host.nodes().nodes;

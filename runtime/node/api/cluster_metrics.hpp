@@ -11,10 +11,14 @@
 #include <string>
 
 #include <weir/node/api_handlers.hpp>
+#include <weir/node/metrics_text.hpp>
 
 namespace weir {
 
-std::string metrics_text_of(const JobHost& host);
+std::string metrics_text_of(const JobHost& host, MetricsText::Detail detail = MetricsText::Detail::Tasks);
+
+/// The query parameter that asks for a summary, and the body with which a node passes that on to the leader.
+inline constexpr const char* kMetricsSummary = "summary";
 
 /// `now` is the wall clock's, as event times are: the lag of a watermark is its distance to it.
 inline std::string cluster_metrics(ClusterControl& control, ProcessingTime now) { return metrics_text_of(LeaderJobs(control, now)); }

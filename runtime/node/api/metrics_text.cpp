@@ -1,5 +1,6 @@
 #include <weir/node/metrics_text.hpp>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -50,6 +51,8 @@ const char* text_of(MetricsText::Type type) {
 }  // namespace
 
 void MetricsText::family(std::string_view name, Type type, std::string_view help) {
+  end_family();
+  sums_ = type != Type::Gauge || !(name.ends_with("_seconds") || name.ends_with("_ratio"));
   name_ = name;
   head_ = "# HELP " + name_ + ' ' + std::string(help) + "\n# TYPE " + name_ + ' ' + text_of(type) + '\n';
 }
@@ -70,22 +73,29 @@ void MetricsText::sample(Labels labels, const Buckets& buckets) {
 }
 
 void MetricsText::write(std::string_view ending, const Labels& labels, double value) {
-  text_ += std::exchange(head_, {});
-  text_ += name_;
-  text_ += ending;
+  std::string series = name_ + std::string(ending);
   char before = '{';
   for (const auto& [name, content] : labels) {
-    text_ += before;
-    text_ += name;
-    text_ += "=\"";
-    append_escaped(text_, as_utf8(content));
-    text_ += '"';
-    before = ',';
+    if (detail_ == Detail::Summary && (name == "task" || name == "index")) continue;
+    series.append(1, std::exchange(before, ',')).append(name).append("=\"");
+    append_escaped(series, as_utf8(content));
+    series += '"';
   }
-  if (before == ',') text_ += '}';
-  text_ += ' ';
-  text_ += number_text(value);
-  text_ += '\n';
+  if (before == ',') series += '}';
+  const std::size_t index = detail_ == Detail::Summary ? summarized_.try_emplace(series, samples_.size()).first->second : samples_.size();
+  if (index == samples_.size()) samples_.emplace_back(std::move(series), value);
+  else samples_[index].second = sums_ ? samples_[index].second + value : std::max(samples_[index].second, value);
+}
+
+void MetricsText::end_family() {
+  if (!samples_.empty()) text_ += head_;
+  for (const auto& [series, value] : std::exchange(samples_, {})) text_.append(series).append(" ").append(number_text(value)).append("\n");
+  summarized_.clear();
+}
+
+std::string MetricsText::take() {
+  end_family();
+  return std::move(text_);
 }
 
 }  // namespace weir

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,19 +20,29 @@ class MetricsText {
     double sum = 0;                            // of the values
   };
 
+  /// A summary has one sample for all tasks of a vertex: the greatest value of a gauge in seconds or of a ratio, and otherwise the sum.
+  enum class Detail : std::uint8_t { Tasks, Summary };
+
+  explicit MetricsText(Detail detail = Detail::Tasks) : detail_(detail) {}
+
   /// Samples that follow belong to it. A family without samples is left out.
   void family(std::string_view name, Type type, std::string_view help);
   void sample(const Labels& labels, double value) { write("", labels, value); }
   /// Of a histogram.
   void sample(Labels labels, const Buckets& buckets);
 
-  std::string take() { return std::move(text_); }
+  std::string take();
 
  private:
   void write(std::string_view ending, const Labels& labels, double value);
+  void end_family();
 
+  Detail detail_;
+  bool sums_ = true;
+  std::vector<std::pair<std::string, double>> samples_;  // of the current family, by name and labels
+  std::map<std::string, std::size_t> summarized_;        // their indexes
   std::string name_;
-  std::string head_;  // of a family that has no sample yet
+  std::string head_;  // of the current family
   std::string text_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <weir/base/version.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/cluster_metrics.hpp>
 #include <weir/node/manual_files.hpp>
 #include <weir/node/node_status.hpp>
 #include <weir/node/openapi.hpp>
@@ -48,8 +49,10 @@ HttpAnswer ServerRoutes::metrics(const HttpCall& call) {
   const auto is_leaderless = [this] { return options_.status && options_.status().leaderless_ms >= kMetricsLeaderWaitMs; };
   std::string text;
   if (!is_leaderless()) {
+    const auto summary = call.query.find(kMetricsSummary);
+    const std::string body = summary != call.query.end() && summary->second == "1" ? kMetricsSummary : "";
     HttpAnswer answer =
-        cluster_.ask({.method = "GET", .path = std::string(kMetricsPath), .socket = call.socket, .is_futile = is_leaderless});
+        cluster_.ask({.method = "GET", .path = std::string(kMetricsPath), .body = body, .socket = call.socket, .is_futile = is_leaderless});
     if (answer.status == http::kOk) text = std::move(answer.body);
     else if (!options_.status) return answer;
   }
