@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/release_series.hpp>
 #include <weir/base/text.hpp>
+#include <weir/base/version.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
@@ -51,6 +53,13 @@ std::string saved_script(const std::filesystem::path& savepoint) {
   } catch (const Failure&) {
     return {};
   }
+}
+
+/// True during a rolling upgrade, in which some nodes may not know all kinds of plans.
+bool has_other_release(ClusterCalls& cluster) {
+  const auto list = api::from_json<api::NodeList>(cluster.ask({.method = "GET", .path = "/api/v1/nodes"}).body);
+  const auto differs = [](const api::NodeInfo& node) { return !node.version.empty() && series_of(node.version) != series_of(kVersion); };
+  return list && std::ranges::any_of(list->nodes, differs);
 }
 
 /// Returns the choices that a new job must keep. If only other nodes can read its savepoint, the request has to state them.
@@ -291,6 +300,8 @@ std::optional<std::string> JobRoutes::chosen_plan_for(Version script, const std:
   script.job.options[plan_record::kChooseOption] = "true";
   const auto planned = outline(script);
   const std::string record = planned ? plan_record_of(*planned) : stored;
+  if (stored == plan_record::kBatch && record.starts_with(plan_record::kIndexed) && has_other_release(cluster_))
+    return chosen_plan_for(std::move(script), plan_record::kStreaming);
   return record == plan_record::kStreaming || record == plan_record::kWritten ? std::nullopt : std::optional(record);
 }
 
