@@ -151,6 +151,23 @@ SELECT a.id, b.id FROM clicks a FULL JOIN views b ON a.k = b.k AND a.v = b.v;
 SELECT k, n, total, newest FROM (SELECT k, COUNT(*) AS n FROM clicks GROUP BY k)
 FULL JOIN (SELECT k, SUM(v) AS total FROM views GROUP BY k) USING (k) LEFT JOIN (SELECT k, MAX(id) AS newest FROM views GROUP BY k) USING (k);
 
+--- groups_of_join
+SELECT a.k, COUNT(*), SUM(b.v) FROM clicks a JOIN views b ON a.k = b.k GROUP BY a.k;
+
+--- star_on_one_key
+SELECT k, n, total, newest FROM (SELECT k, COUNT(*) AS n FROM clicks GROUP BY k)
+JOIN (SELECT k, SUM(v) AS total FROM views GROUP BY k) USING (k) LEFT JOIN (SELECT k, MAX(id) AS newest FROM views GROUP BY k) USING (k);
+
+--- snowflake
+SELECT /*+ BROADCAST(b, c) */ f.id, a.n, b.newest, c.ms FROM (SELECT MOD(id, 17) AS id, MAX(k) AS k, MIN(v) AS v FROM clicks GROUP BY MOD(id, 17)) f
+LEFT JOIN (SELECT k, COUNT(*) AS n FROM views GROUP BY k) a ON f.k = a.k
+LEFT JOIN (SELECT v, MAX(id) AS newest FROM views GROUP BY v HAVING MOD(COUNT(*), 3) > 0) b ON f.v = b.v LEFT JOIN views c ON c.id = b.newest;
+
+--- shared_index
+CREATE VIEW totals AS SELECT k, COUNT(*) AS n, MAX(v) AS most FROM views GROUP BY k;
+SELECT id, n FROM clicks LEFT JOIN totals USING (k) UNION ALL SELECT id, most FROM totals JOIN clicks ON v = totals.k
+UNION ALL SELECT v, n FROM (SELECT v, MAX(k) AS k FROM clicks GROUP BY v) LEFT JOIN totals USING (k);
+
 --- above_average
 SET 'table.exec.mini-batch.enabled' = 'true';
 SET 'table.exec.mini-batch.allow-latency' = '20 ms';
