@@ -245,18 +245,34 @@ class Restorer {
     for (std::uint32_t i = 0; i < plan_.graph.edges.size(); ++i) {
       const GraphEdge& edge = plan_.graph.edges[i];
       if (plan_.label({i, 0, 0, true}) != label.edge) continue;
-      for (std::uint32_t number = 0; number < plan_.tasks.size(); ++number) {
-        const TaskWiring& wiring = plan_.tasks[number];
-        const Vertex& vertex = plan_.vertices[wiring.vertex];
-        const auto node = std::find(vertex.nodes.begin(), vertex.nodes.end(), edge.to);
-        if (node == vertex.nodes.end() || wiring.index != label.sender % vertex.parallelism) continue;
-        tasks_[number].nodes[static_cast<std::size_t>(node - vertex.nodes.begin())].push_back(copy(chunk));
-        return;
+      for (std::uint32_t vertex = 0; vertex < plan_.vertices.size(); ++vertex) {
+        if (std::ranges::count(plan_.vertices[vertex].nodes, edge.to) > 0) return give_to_chained(edge, vertex, label.sender, chunk);
       }
     }
     if (backfill::is_hidden_edge(label.edge)) return;  // its backfill was cancelled
     throw Failure("the checkpoint has records in flight on '" + label.edge +
                   "', which the job lacks; resume with the same job, or from a savepoint");
+  }
+
+  /// After a rescale, the records follow their key or their split, as the state of their operator and the later records do.
+  void give_to_chained(const GraphEdge& edge, std::uint32_t vertex, std::uint32_t sender, const StateChunk& chunk) {
+    const KeyRanges ranges = plan_.ranges(vertex);
+    const std::vector<NodeId>& chain = plan_.vertices[vertex].nodes;
+    const auto node = static_cast<std::size_t>(std::ranges::find(chain, edge.to) - chain.begin());
+    const auto give = [&](std::uint64_t task, StateChunk part) {
+      tasks_[plan_.first_task(vertex) + task % ranges.tasks].nodes[node].push_back(std::move(part));
+    };
+    if (is_watermark(chunk) || (!edge.key_routing && runs_as_before(edge.to, vertex))) return give(sender, copy(chunk));
+    Element element = in_flight_element(chunk, *edge.type);
+    const BatchPtr batch = take_batch(element);
+    if (!edge.key_routing) return give(batch->origin.split_number.value_or(sender), copy(chunk));
+    std::vector<std::uint32_t> targets;
+    edge.key_routing->partitioner({1, ranges.tasks, ranges.groups, ranges.cuts})(0)->route(*batch, ranges.tasks, targets);
+    std::vector<BatchPtr> parts(ranges.tasks);
+    batch->type().scatter(*batch, targets, parts);
+    for (std::uint32_t task = 0; task < ranges.tasks; ++task) {
+      if (parts[task]->size() > 0) give(task, in_flight_chunk(chunk.table, std::move(parts[task])));
+    }
   }
 
   void reroute(const PlanEdge& edge, std::uint32_t sender, BatchPtr batch) {

@@ -112,11 +112,15 @@ bool Task::may_overtake(const Barrier& barrier) const {
 
 /// True if postponed records may be stored in the checkpoint. That is impossible at a switch, because the successor that owns a record's
 /// key is unknown, and before an operator that generates watermarks, which would not know the record's split. Nor is it possible
-/// for an operator that reads the head's state (graph/chained_readers.hpp), which alone has several inputs without being a head.
+/// for records that must keep the order of a key which they do not contain, or for an operator that reads the head's state
+/// (graph/chained_readers.hpp), which alone has several inputs without being a head.
 bool Task::stores_postponed(const Barrier& barrier) const {
   if (barrier.exact() || barrier.mode == Barrier::Mode::Switching) return false;
-  return std::ranges::none_of(postponed_,
-                              [&](const Postponed& one) { return feeds_watermarks_[one.node] || nodes_[one.node].inputs.size() > 1; });
+  return std::ranges::none_of(postponed_, [&](const Postponed& one) {
+    const std::vector<NodeInput>& inputs = nodes_[one.node].inputs;
+    const auto lacks_key = [](const NodeInput& input) { return input.inherits_key_order && !input.is_keyed; };
+    return feeds_watermarks_[one.node] || inputs.size() > 1 || std::ranges::any_of(inputs, lacks_key);
+  });
 }
 
 bool Task::passes_postponed(const Barrier& barrier) const {

@@ -154,6 +154,13 @@ FULL JOIN (SELECT k, SUM(v) AS total FROM views GROUP BY k) USING (k) LEFT JOIN 
 --- groups_of_join
 SELECT a.k, COUNT(*), SUM(b.v) FROM clicks a JOIN views b ON a.k = b.k GROUP BY a.k;
 
+--- groups_of_filtered_join
+SELECT a.k, COUNT(*), SUM(b.v * a.v) FROM clicks a LEFT JOIN views b ON a.k = b.k WHERE COALESCE(b.v, 0) <> a.v GROUP BY a.k;
+
+--- join_of_changes_without_key
+SELECT x, c.id FROM (SELECT a.id + n AS x FROM clicks a JOIN (SELECT k, COUNT(*) AS n FROM views GROUP BY k) b ON a.k = b.k)
+JOIN clicks c ON x + 1 = c.id;
+
 --- star_on_one_key
 SELECT k, n, total, newest FROM (SELECT k, COUNT(*) AS n FROM clicks GROUP BY k)
 JOIN (SELECT k, SUM(v) AS total FROM views GROUP BY k) USING (k) LEFT JOIN (SELECT k, MAX(id) AS newest FROM views GROUP BY k) USING (k);
