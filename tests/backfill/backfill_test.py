@@ -79,6 +79,34 @@ class Edits(backfills.BackfillTest):
         self.assertEqual(self.view("j"), Counter((y, k) for k, _, y in ROWS if y > k))
         self.assertEqual(self.view("zs"), Counter([(6,)]))
 
+    def test_a_star_join_is_rescaled_and_filled_from_its_inputs(self):
+        star = """CREATE MATERIALIZED VIEW j AS SELECT /*+ BROADCAST(a, b) */ x, a.z + b.z FROM t
+            LEFT JOIN u a ON t.k = a.k JOIN u b ON t.y = b.k;"""
+        self.begin(SUMS + star, nodes=2)
+        self.append("u/1.json", [{"op": "c", "after": {"k": k, "z": 10 * k}} for k in range(5)])
+        self.expect_view("j", [(x, 10 * (k + y)) for k, x, y in ROWS])
+        self.weir("rescale", "job", "3")
+        self.remove_first_file(star)
+        self.assertIn("view 'j' is backfilled from the stored join input", self.upgrade(SUMS + star.replace("z + ", "z - ")))
+        self.append("t/3.csv", ROWS)
+        self.expect_view("j", [(x, 10 * (k - y)) for k, x, y in ROWS * 2])
+
+    def test_the_readers_of_a_shared_index_are_edited_and_removed_one_by_one(self):
+        first = "CREATE MATERIALIZED VIEW i AS SELECT x + z FROM t JOIN u ON t.k = u.k;"
+        second = "CREATE MATERIALIZED VIEW j AS SELECT x FROM t JOIN u ON t.y = u.k;"
+        self.begin(SUMS + first + second, nodes=2)
+        self.assertIn("shared/index of u.k, u.z by u.k", str(self.api(f"jobs/{self.job_id}/plan")))
+        self.append("u/1.json", [{"op": "c", "after": {"k": k, "z": k}} for k in range(3)])
+        self.expect_view("i", [(x + k,) for k, x, _ in ROWS if k < 3])
+        self.weir("rescale", "job", "3")
+        self.remove_first_file(first + second)
+        self.assertIn("view 'j' is kept", self.upgrade(SUMS + first.replace("+", "-") + second))
+        self.expect_view("i", [(x - k,) for k, x, _ in ROWS if k < 3])
+        self.assertIn("view 'j' is kept", self.upgrade(SUMS + second, "--drop-state", "view/i"))
+        self.append("t/3.csv", ROWS)
+        self.append("u/2.json", [{"op": "d", "before": {"k": 2, "z": 2}}])
+        self.expect_view("j", [(x,) for _, x, y in ROWS * 2 if y < 2])
+
     def test_missing_history_is_reported_and_the_other_options_remain(self):
         self.begin()
         self.remove_first_file()

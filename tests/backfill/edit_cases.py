@@ -33,6 +33,14 @@ FAST = [
     Case("SetCopies", "SELECT k, SUM(v) AS x FROM t GROUP BY GROUPING SETS ((k, w), (k){|, (k)|, (w)})"),
     Case("Join", "SELECT a.k, b.{v|w} AS x FROM t a {|LEFT} JOIN t b ON {a.k = b.k|b.k = a.k} AND a.v {<|>} b.w"),
     Case("MultiwayJoin", "SELECT a.k, c.v AS x FROM t a JOIN t b ON a.k = b.k JOIN t c ON b.k = c.k WHERE a.v + b.v {<|>} c.w"),
+    Case(
+        "StarJoin",
+        "SELECT /*+ BROADCAST(b, c) */ a.k, {b|c}.v AS x FROM t a LEFT JOIN t b ON a.v = b.w {|LEFT} JOIN t c ON a.{w|k} = c.v",
+    ),
+    Case(
+        "SharedIndex",
+        "SELECT a.k, b.{w|k} AS x FROM t a LEFT JOIN t b ON a.w = b.v UNION ALL SELECT a.k, b.w FROM t a {|LEFT} JOIN t b ON a.k = b.v",
+    ),
     Case("Join", "SELECT a.k, b.v AS x FROM t a JOIN t b ON a.k = b.k AND b.ts BETWEEN a.ts AND a.ts + INTERVAL '{2|5}' SECOND"),
     Case("Join", "SELECT k, v AS x FROM t WHERE v {|NOT} IN (SELECT {w|k} FROM t)"),
     Case("SetRelation", "SELECT k, v AS x FROM t {INTERSECT|EXCEPT} {|ALL} SELECT k, {w|w + 1} FROM t"),

@@ -1,0 +1,78 @@
+"""Star joins and shared indexes: where the planner chooses them, and their rows against SQLite."""
+
+import json
+import unittest
+
+from changelogs import ChangelogTest
+from effort import effort
+
+ONE_KEY = "a LEFT JOIN b ON a.id = b.id JOIN c ON c.id = a.id"
+TWO_KEYS = "a LEFT JOIN b ON a.x = b.id LEFT JOIN c ON a.y = c.id"
+KEYS = [
+    "{0}.id = {1}.id",
+    "{0}.id = {1}.id",
+    "{0}.x = {1}.x",
+    "{0}.y = {1}.id",
+    "{0}.s = {1}.s AND {0}.k = {1}.k",
+    "{1}.k = {0}.k AND {0}.id = {1}.id",
+    "{0}.d = {1}.x",
+    "{0}.x + 1 = {1}.y",
+    "COALESCE({0}.x, 7) = {1}.id",
+]
+
+
+class JoinState(ChangelogTest):
+    def setUp(self):
+        super().setUp()
+        for name, changes in ("a", 400), ("b", 400), ("c", 200), ("e", 0):
+            self.add_random_table(name, changes)
+
+    def random_star(self):
+        joins = f"{self.chance.choice('abe')} t0"
+        count = self.chance.randint(3, 5)
+        for i in range(1, count):
+            key = self.chance.choice(KEYS).format(f"t{self.chance.choice([0, self.chance.randrange(i)])}", f"t{i}")
+            joins += f" {self.chance.choice(['LEFT', 'LEFT', 'INNER'])} JOIN {self.chance.choice('abce')} t{i} ON {key}"
+        total = " + ".join(f"COALESCE(t{i}.{self.chance.choice('kxy')}, {1000 * i})" for i in self.chance.sample(range(count), count - 1))
+        return f"SELECT /*+ BROADCAST({', '.join(f't{i}' for i in range(1, count))}) */ t0.k, {total} FROM {joins}"
+
+    def test_random_stars_and_snowflakes(self):
+        hot_keys = "SELECT /*+ BROADCAST(b, c) */ a.id, b.x + c.y FROM a LEFT JOIN b ON a.k = b.id LEFT JOIN c ON 2 - a.k = c.id"
+        queries = [hot_keys, f"SELECT a.x, b.x + c.x FROM {ONE_KEY}", *(self.random_star() for _ in range(effort(6, 30)))]
+        self.assertGreaterEqual(self.check(queries).count("star join on"), 3)
+
+    def test_a_star_needs_one_key_or_small_tables(self):
+        self.add_table("small", [{"id": 1}], "json")
+        broadcast_inputs = {
+            f"* FROM {ONE_KEY}": 0,
+            f"* FROM {ONE_KEY} AND c.x < a.x": None,
+            f"/*+ STATE_TTL('b' = '1 h') */ * FROM {ONE_KEY}": None,
+            f"* FROM {TWO_KEYS}": None,
+            f"/*+ BROADCAST(b) */ * FROM {TWO_KEYS}": 1,
+            f"* FROM {TWO_KEYS.replace('JOIN c', 'JOIN small c')}": 1,
+            "* FROM a JOIN small ON a.x = small.id AND small.x > 0 JOIN b ON a.y = b.id": None,
+            "* FROM a LEFT JOIN b ON a.x = b.id LEFT JOIN small ON a.y + b.y = small.id": None,
+            "* FROM a JOIN b ON a.x = b.id LEFT JOIN small ON 10 / a.y = small.id": None,
+        }
+        said = self.weir("sql", stdin=self.tables + "".join(f"EXPLAIN SELECT {query};" for query in broadcast_inputs))
+        found = [plan.count("in every task") if "star join" in plan else None for plan in said.split("deterministic:")]
+        self.assertEqual(dict(zip(broadcast_inputs, found, strict=False)), broadcast_inputs)
+
+    def test_statements_share_the_index_of_a_large_table(self):
+        """Rows without a key make the tables large, but are not stored."""
+        for name, row in ("b", {"op": "c", "after": {}}), ("e", {}):
+            with (self.folder / name).open("a") as file:
+                file.write((json.dumps(row).ljust(200) + "\n") * 11_000)
+        queries = [
+            "SELECT a.id, t.y FROM a LEFT JOIN {} t ON a.x = t.x AND a.k = t.k",
+            "SELECT c.id, t.id FROM {} t JOIN c ON t.k = c.k AND t.x = c.y + 1",
+            "SELECT a.y, CHAR_LENGTH(u.text) FROM (SELECT s AS text, x, k FROM {}) u RIGHT JOIN a ON u.x = a.id AND u.k = a.k",
+            "SELECT c.k, COUNT(*) FROM c JOIN {} t ON c.id = t.x AND c.k = t.k GROUP BY c.k",
+        ]
+        self.reference.create_function("CHAR_LENGTH", 1, lambda text: text and len(text))
+        plan = self.check([query.format(table) for table in "be" for query in queries])
+        self.assertEqual((plan.count("shared index by"), plan.count("each left row") + plan.count("each right row")), (2, 8), plan)
+
+
+if __name__ == "__main__":
+    unittest.main()
