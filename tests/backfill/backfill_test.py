@@ -86,7 +86,7 @@ class Edits(backfills.BackfillTest):
         self.append("u/1.json", [{"op": "c", "after": {"k": k, "z": 10 * k}} for k in range(5)])
         self.expect_view("j", [(x, 10 * (k + y)) for k, x, y in ROWS])
         self.weir("rescale", "job", "3")
-        self.remove_first_file(star)
+        (self.folder / "t/1.csv").unlink()
         self.assertIn("view 'j' is backfilled from the stored join input", self.upgrade(SUMS + star.replace("z + ", "z - ")))
         self.append("t/3.csv", ROWS)
         self.expect_view("j", [(x, 10 * (k - y)) for k, x, y in ROWS * 2])

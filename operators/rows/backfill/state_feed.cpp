@@ -31,7 +31,7 @@ class StateFeed final : public ForwardingOperator, public OperatorWrapper {
     mark_ = &CheckpointMark::declare(context.state(), name);
     scanned_ = is_silent_ = spec_.is_broadcast && context.task() != 0;
     hash_ = own_hash(context.state().scope());
-    limit_.emplace(spec_.rows_per_second / context.parallelism(), context.now());
+    limit_.emplace(spec_.rows_per_second / (spec_.is_broadcast ? 1 : context.parallelism()), context.now());
     context.wake_at(context.now());
   }
 

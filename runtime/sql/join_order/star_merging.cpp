@@ -120,22 +120,37 @@ struct PlanWithStars {
 };
 
 /// New and restored jobs are both planned by this function, so the plan depends only on the script and on the record.
+///
+/// One star may equal the beginning of another. Each join therefore becomes the longest star that it can end, whatever has become of the
+/// joins below it. A shorter star remains only if it has another reader.
 PlanWithStars with_stars(const LogicalPlan& plan, const PlanChoices::Entries& choices) {
+  struct Replacement {
+    RelationPtr join;
+    PlanChoices::Entries::value_type choice;
+  };
+  std::map<RelationPtr, Replacement> stars;
+  const auto join_below = [&](const Join& join) {
+    const auto star = stars.find(below_projection(join.input(kLeftSide)).shared_from_this());
+    return star != stars.end() ? StarShape::as_member(*star->second.join) : member_below(join);
+  };
   PlanWithStars made;
   made.plan = rewrite_plan(plan, [&](const Relation&, const RelationPtr& now) {
     JoinChain chain;
-    for (const Join* join = StarShape::as_member(*now); join != nullptr && chain.size() < kMostStarJoins; join = member_below(*join))
+    for (const Join* join = StarShape::as_member(*now); join != nullptr && chain.size() < kMostStarJoins; join = join_below(*join))
       chain.insert(chain.begin(), join);
     for (std::span<const Join* const> joins = chain; joins.size() > 1; joins = joins.subspan(1)) {
       const StarShape shape = shape_of_joins(joins);
       const auto choice = shape.joins() == joins.size() ? choices.find(shape.key()) : choices.end();
       if (RelationPtr star = choice != choices.end() ? shape.relation(choice->second) : nullptr) {
-        made.applied.insert(*choice);
+        stars.emplace(star, Replacement{now, *choice});
         return star;
       }
     }
     return now;
   });
+  for (const RelationPtr& relation : inputs_first(made.plan.sinks)) {
+    if (stars.contains(relation)) made.applied.insert(stars.at(relation).choice);
+  }
   return made;
 }
 
@@ -147,7 +162,7 @@ void merge_stars(LogicalPlan& plan, JoinOrdering& ordering) {
   const bool has_lost_star = std::ranges::any_of(ordering.stored.trees, [&](const auto& choice) {
     return choice.first.starts_with(PlanChoices::kStar) && choice.second != kNoStar && !made.applied.contains(choice.first);
   });
-  if (ordering.chooses_freely() || has_lost_star) made = with_stars(plan, StarChooser(made.plan, ordering).choose());
+  if (ordering.chooses_freely() || (has_lost_star && ordering.reorders)) made = with_stars(plan, StarChooser(made.plan, ordering).choose());
   if (made.applied.empty()) return;
   plan = std::move(made.plan);
   ordering.made.trees.merge(made.applied);

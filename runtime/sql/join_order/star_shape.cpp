@@ -72,10 +72,16 @@ bool StarShape::add(const Join& join) {
   return true;
 }
 
+/// A choice applies to all joins with its key, so the key includes what the script contributes to the choice.
 std::string StarShape::key() const {
-  return PlanChoices::key_of(
-      PlanChoices::kStar,
-      weir::joined(mapped(joins_, [](const Join* join) { return sorted_join_keys(join->clause(), join->plan()); }), "; "));
+  std::string text;
+  for (const Join* join : joins_) {
+    const JoinClause& clause = join->clause();
+    text += sorted_join_keys(clause, join->plan());
+    for (const bool trait : {clause.type == JoinType::Left, clause.is_broadcast, join->properties().append_only()})
+      text += trait ? '+' : '-';
+  }
+  return PlanChoices::key_of(PlanChoices::kStar, text);
 }
 
 /// Gives the first input the key of this join, and puts all keys that equal it into the same order.
