@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/graph/chained_readers.hpp>
+
 namespace weir {
 namespace {
 
@@ -30,10 +32,12 @@ const GraphNode* first_fed_by(const JobGraph& graph, NodeId source, bool (*match
   std::vector<NodeId> reached{source};
   for (std::size_t next = 0; next < reached.size(); ++next) {
     for (const GraphEdge& edge : graph.edges) {
-      if (edge.from != reached[next] || is_reached[edge.to]) continue;
-      if (matches(graph, edge.to)) return &graph.nodes[edge.to];
-      is_reached[edge.to] = true;
-      reached.push_back(edge.to);
+      if (edge.from != reached[next]) continue;
+      const NodeId reader = reader_of(graph, edge);
+      if (is_reached[reader]) continue;
+      if (matches(graph, reader)) return &graph.nodes[reader];
+      is_reached[reader] = true;
+      reached.push_back(reader);
     }
   }
   return nullptr;

@@ -46,4 +46,9 @@ const GraphEdge* relaying_edge(const JobGraph& graph, const GraphEdge& edge) {
   return found == graph.edges.end() ? nullptr : &*found;
 }
 
+NodeId reader_of(const JobGraph& graph, const GraphEdge& edge) {
+  const GraphEdge* const relay = relaying_edge(graph, edge);
+  return relay != nullptr ? relay->to : edge.to;
+}
+
 }  // namespace weir

@@ -23,5 +23,7 @@ std::optional<NodeId> head_of_reader(const JobGraph& graph, NodeId node);
 void chain_readers(JobGraph& graph);
 /// Returns the edge on which a head passes this one on, or null.
 const GraphEdge* relaying_edge(const JobGraph& graph, const GraphEdge& edge);
+/// Returns the node for which the records of this edge are meant.
+NodeId reader_of(const JobGraph& graph, const GraphEdge& edge);
 
 }  // namespace weir

@@ -3,12 +3,13 @@
 #include <algorithm>
 
 #include <weir/base/text.hpp>
+#include <weir/state/shared_state.hpp>
 
 namespace weir {
 
 /// A name that contains commas spans several elements of `operators`. A prefix that ends before a slash matches all names below it.
 bool StateBackend::covers(const std::string& operator_name) const {
-  if (!uses_disk || operators.empty()) return uses_disk;
+  if (!uses_disk || operators.empty() || operator_name.starts_with(kSharedIndexPrefix)) return uses_disk;
   const std::string all = "," + joined(operators, ",") + ",";
   for (std::size_t end = operator_name.size(); end != 0 && end != std::string::npos; end = operator_name.rfind('/', end - 1)) {
     if (all.find("," + operator_name.substr(0, end) + ",") != std::string::npos) return true;

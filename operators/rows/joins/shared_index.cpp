@@ -29,7 +29,31 @@ class SharedIndex final : public ContextOperator, public CurrentRows {
   }
   void before_snapshot(CheckpointId) override { rows_.take_restored(); }
 
+  /// A checkpoint can overtake only the rows that the joins have not received yet. They get growing slices, in case each has many matches.
   void process(BatchPtr batch, std::uint32_t input) override {
+    const RowBatch& in = rows_of(*batch);
+    if (in.size() <= kFirstSliceRows) return pass_on(std::move(batch), input);
+    std::size_t end = 0;
+    do {
+      const std::size_t first = std::exchange(end, std::min(in.size(), std::max(end, std::size_t{1}) * kFirstSliceRows));
+      if (end < in.size() && in.sign(end - 1) < 0) ++end;  // an update stays whole
+      pass_on(in.slice(first, end - first), input);
+    } while (end < in.size() && !context().output_full());
+    if (end < in.size()) context().postpone(std::move(batch), end, input);
+  }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    rows_.expire_some(now);
+    return Progress::Done;
+  }
+
+  std::size_t places(std::uint32_t) override { return rows_.places(); }
+  CurrentRow row_at(std::uint32_t, std::size_t place) override { return rows_.row_at(spec_, kLeftSide, place); }
+
+ private:
+  static constexpr std::size_t kFirstSliceRows = 12;
+
+  void pass_on(BatchPtr batch, std::uint32_t input) {
     if (input > 0) return context().emit(relay_port(input), std::move(batch));
     const RowBatch& in = rows_of(*batch);
     input_.assign(in);
@@ -42,15 +66,6 @@ class SharedIndex final : public ContextOperator, public CurrentRows {
     context().emit(0, stored.size() == in.size() ? std::move(batch) : in.gather(stored));
   }
 
-  Progress on_processing_time(ProcessingTime now) override {
-    rows_.expire_some(now);
-    return Progress::Done;
-  }
-
-  std::size_t places(std::uint32_t) override { return rows_.places(); }
-  CurrentRow row_at(std::uint32_t, std::size_t place) override { return rows_.row_at(spec_, kLeftSide, place); }
-
- private:
   /// Returns false for the retraction of a row that was never inserted, which the joins could no longer recognize.
   bool store(std::uint32_t row, Sign sign) {
     const RowKey& key = input_.key(row);

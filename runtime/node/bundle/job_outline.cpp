@@ -8,6 +8,7 @@
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
+#include <weir/graph/chained_readers.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/operators/watermark_maker.hpp>
 #include <weir/record/enum_schema.hpp>
@@ -28,7 +29,8 @@ namespace {
 
 void add_downstream(const JobGraph& graph, NodeId node, std::set<std::string>& found) {
   for (const GraphEdge& edge : graph.edges) {
-    if (edge.from == node && found.insert(graph.nodes[edge.to].name).second) add_downstream(graph, edge.to, found);
+    if (edge.from != node) continue;
+    if (const NodeId reader = reader_of(graph, edge); found.insert(graph.nodes[reader].name).second) add_downstream(graph, reader, found);
   }
 }
 

@@ -21,16 +21,40 @@ struct IndexUse {
   const Join* join = nullptr;
   std::uint32_t side = 0;
 
-  const Relation& table() const { return below_projection(join->input(side)); }
+  const Relation& rows() const { return below_projection(join->input(side)); }
+  /// Returns the rows if they are a filter that only selects columns. Which ones it selects depends on its other readers.
+  const Calc* selection() const {
+    const auto* calc = dynamic_cast<const Calc*>(&rows());
+    const bool selects = calc != nullptr && std::ranges::all_of(calc->results(), &Expression::is_column);
+    return selects && calc->condition().is_deterministic() ? calc : nullptr;
+  }
+  const Relation& table() const { return selection() != nullptr ? rows().input() : rows(); }
+  /// Returns the rows with all columns of the table.
+  RelationPtr whole_rows() const {
+    if (selection() == nullptr) return rows().shared_from_this();
+    Calc::Spec spec{selection()->condition(), table().all_columns(), mapped(table().columns(), [](const auto& one) { return one.name; })};
+    return std::make_shared<Calc>(table().shared_from_this(), std::move(spec), rows().location());
+  }
+  std::string filter() const {
+    const auto* calc = dynamic_cast<const Calc*>(&rows());
+    return calc != nullptr && !calc->condition().is_true() ? calc->input().text_of(calc->condition()) : "";
+  }
+
   /// Converts columns of the side to those of the table.
-  ColumnList in_table(const ColumnList& columns) const { return renumbered(columns, selected_columns(join->input(side))); }
+  ColumnList in_table(const ColumnList& columns) const {
+    const ColumnList in_rows = renumbered(columns, selected_columns(join->input(side)));
+    return selection() != nullptr ? renumbered(in_rows, mapped(selection()->results(), &Expression::index)) : in_rows;
+  }
+  ColumnList columns() const { return in_table(first_columns(join->input(side).width())); }
   ColumnList key() const { return as_set(in_table(join->plan().key_columns(side))); }
 
   /// The filter is part of it, so that a join whose filter was edited is not taken for a reader of the old index.
   std::string record_key() const {
-    const auto* calc = dynamic_cast<const Calc*>(&table());
-    const std::string filter = calc != nullptr && !calc->condition().is_true() ? calc->input().text_of(calc->condition()) : "";
-    return PlanChoices::key_of(PlanChoices::kIndex, sorted_join_keys(join->clause(), join->plan()) + ";" + std::to_string(side) + filter);
+    return PlanChoices::key_of(PlanChoices::kIndex, sorted_join_keys(join->clause(), join->plan()) + ";" + std::to_string(side) + filter());
+  }
+
+  SharedIndex::Spec spec(const ColumnList& stored) const {
+    return {key(), stored, join->plan().retention[side].time_to_live, filter(), join->properties().bounded};
   }
 
   bool is_possible() const {
@@ -67,48 +91,46 @@ std::string record_of_column(const Relation& table, std::uint32_t column) {
   return PlanChoices::key_of(kStoredColumn, table.columns()[column].origin) + ",";
 }
 
-/// Inserts indexes, and keeps the job free of cycles: an index and its readers run in one task, so no reader may feed another.
+/// Inserts indexes, and keeps the job free of cycles: an index and its readers run in one task, so no reader may feed another. Each
+/// join gets an index of its own. Equal ones are merged after pruning, which is possible only for those with the same name.
 class IndexInserter {
  public:
   /// Returns the join over the index, or null.
   RelationPtr with_index(const IndexUse& use, const ColumnList& stored) {
     const Join& join = *use.join;
-    const RelationPtr made = std::make_shared<SharedIndex>(
-        use.table().shared_from_this(), SharedIndex::Spec{use.key(), stored, join.plan().retention[use.side].time_to_live});
-    const RelationPtr& index = indexes_.try_emplace({&use.table(), made->identity()}, made).first->second;
+    const auto index = std::make_shared<SharedIndex>(use.whole_rows(), use.spec(stored));
     const RelationPtr& other = join.inputs()[1 - use.side];
-    if (depends_on(*other, *index)) return nullptr;
-    relayed_[index.get()].push_back(other);
+    if (indexes_before(*other).contains(index->name())) return nullptr;
+    relayed_[index->name()].push_back(other);
     std::vector<Rebuilt> sides(2, {other, first_columns(other->width())});
-    sides[use.side] = {index, selected_columns(join.input(use.side))};
+    sides[use.side] = {index, use.columns()};
     return join.rebuilt(first_columns(join.width()), sides).relation;
   }
 
  private:
-  bool depends_on(const Relation& relation, const Relation& index) {
+  std::set<std::string> indexes_before(const Relation& relation) {
+    std::set<std::string> names;
     std::set<const Relation*> seen;
     for (std::vector<const Relation*> open{&relation}; !open.empty();) {
       const Relation* const next = open.back();
       open.pop_back();
       if (!seen.insert(next).second) continue;
       for (const RelationPtr& input : next->inputs()) open.push_back(input.get());
-      for (const RelationPtr& input : relayed_[next]) open.push_back(input.get());
+      const auto* index = dynamic_cast<const SharedIndex*>(next);
+      if (index == nullptr || !names.insert(index->name()).second) continue;
+      for (const RelationPtr& input : relayed_[index->name()]) open.push_back(input.get());
     }
-    return seen.contains(&index);
+    return names;
   }
 
-  std::map<std::pair<const Relation*, std::string>, RelationPtr> indexes_;  // by table and identity
-  std::map<const Relation*, Relations> relayed_;                            // by index: the other sides of its readers
+  std::map<std::string, Relations> relayed_;  // by the name of an index: the other sides of its readers
 };
 
 /// Returns the uses of each table and key, the most numerous first. Of a chain of joins with the same table, only the first one counts.
 std::vector<std::vector<IndexUse>> grouped_index_uses(const LogicalPlan& plan) {
   std::vector<std::vector<IndexUse>> groups;
   for (const IndexUse& use : possible_index_uses(plan)) {
-    const auto traits = [](const IndexUse& one) {
-      // A task ends with its last input, so a bounded statement is not combined with an unbounded one.
-      return std::tuple(&one.table(), one.key(), one.join->plan().retention[one.side].time_to_live, one.join->properties().bounded);
-    };
+    const auto traits = [](const IndexUse& one) { return std::pair(&one.table(), one.spec({})); };
     const auto found = std::ranges::find(groups, traits(use), [&](const auto& group) { return traits(group.front()); });
     std::vector<IndexUse>& group = found != groups.end() ? *found : groups.emplace_back();
     const auto is_member = [&](const RelationPtr& below) { return std::ranges::count(group, below.get(), &IndexUse::join) > 0; };
@@ -130,7 +152,7 @@ PlanChoices::Entries choose_shared_indexes(const LogicalPlan& plan, Estimator& s
     if (sizes.most_rows(table.shared_from_this()).value_or(kLeastSharedRows) < kLeastSharedRows) continue;
     std::set<std::string> columns;
     for (const IndexUse& use : group) {
-      for (const std::uint32_t column : selected_columns(use.join->input(use.side))) columns.insert(record_of_column(table, column));
+      for (const std::uint32_t column : use.columns()) columns.insert(record_of_column(table, column));
       served.insert(use.join);
     }
     for (const IndexUse& use : group) chosen.emplace(use.record_key(), weir::joined({columns.begin(), columns.end()}, ""));

@@ -5,12 +5,18 @@
 #include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/join_text.hpp>
+#include <weir/state/shared_state.hpp>
 
 namespace weir::sql {
 
+std::string SharedIndex::name() const {
+  const std::string filter = spec_.filter.empty() ? "" : " where " + spec_.filter;
+  return std::string(kSharedIndexPrefix) + text_of(spec_.stored) + " by " + text_of(spec_.key) + filter;
+}
+
 std::string SharedIndex::identity() const {
-  return "index " + identity_of(spec_.key) + " " + identity_of(spec_.stored) + " " +
-         std::to_string(spec_.time_to_live.value_or(Duration(0)).count());
+  return (spec_.has_bounded_readers ? "bounded index " : "index ") + identity_of(spec_.key) + " " + identity_of(spec_.stored) + " " +
+         std::to_string(spec_.time_to_live.value_or(Duration(0)).count()) + " " + spec_.filter;
 }
 
 RelationFingerprint SharedIndex::fingerprint(const Fingerprinter& plan) const {
@@ -21,8 +27,10 @@ RelationFingerprint SharedIndex::fingerprint(const Fingerprinter& plan) const {
 
 Rebuilt SharedIndex::rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const {
   const auto& [table, mapping] = inputs.front();
-  return {std::make_shared<SharedIndex>(table, Spec{renumbered(spec_.key, mapping), renumbered(spec_.stored, mapping), spec_.time_to_live}),
-          mapping};
+  Spec spec = spec_;
+  spec.key = renumbered(spec.key, mapping);
+  spec.stored = renumbered(spec.stored, mapping);
+  return {std::make_shared<SharedIndex>(table, std::move(spec)), mapping};
 }
 
 Description SharedIndex::describe() const {
@@ -37,8 +45,7 @@ RowStream SharedIndex::build(GraphBuilder& builder) const {
   const rows::JoinSide side{table.type, {spec_.key, spec_.key}, shortened("rows (" + text_of(spec_.stored) + ")", 100), true};
   std::vector<MiniBatchInput> consolidated;
   if (table.type->has_signs() && !spec_.time_to_live) consolidated.push_back(consolidated_by(0, spec_.key, properties().unique_keys));
-  // The name has no statement in it, since any of them may be removed. Its wording must not change.
-  return builder.add({.name = "shared/index of " + text_of(spec_.stored) + " by " + text_of(spec_.key),
+  return builder.add({.name = name(),
                       .make = builder.mini_batched(rows::shared_index(side, spec_.time_to_live), std::move(consolidated)),
                       .inputs = {partitioned_by(table, spec_.key)},
                       .type = table.type});

@@ -11,11 +11,17 @@ class SharedIndex final : public Relation {
     ColumnList key;
     ColumnList stored;  // they include the key, and are never pruned, so that the state outlives the join that has needed them
     std::optional<Duration> time_to_live;
+    std::string filter;                // the text of the input's condition, if any
+    bool has_bounded_readers = false;  // a task ends with its last input, so they are not combined with unbounded ones
+
+    bool operator==(const Spec&) const = default;
   };
 
   SharedIndex(const RelationPtr& input, Spec spec) : Relation({input}, input->properties(), input->location()), spec_(std::move(spec)) {}
 
   const Spec& spec() const { return spec_; }
+  /// The operator's name has no statement in it, since any of them may be removed. Its wording must not change.
+  std::string name() const;
 
   std::string identity() const override;
   RelationFingerprint fingerprint(const Fingerprinter& plan) const override;
