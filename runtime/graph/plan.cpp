@@ -25,6 +25,7 @@ class Planner {
   explicit Planner(Plan& plan) : plan_(plan), vertex_of_(plan.graph.nodes.size(), kNoVertex) {}
 
   void run() {
+    find_rescaled();
     check_parallelism();
     name_edges();
     for (const NodeId node : topological_order()) place(node);
@@ -37,9 +38,27 @@ class Planner {
   std::uint32_t parallelism(NodeId node) const {
     if (plan_.graph.nodes[node].commit_group && keeps_transactions_whole(plan_.graph)) return 1;  // even if it was rescaled earlier
     if (const auto head = head_of_reader(plan_.graph, node)) return parallelism(*head);
-    const auto changed = plan_.options.operators.find(plan_.graph.nodes[node].name);
-    if (changed != plan_.options.operators.end()) return changed->second;
-    return plan_.graph.nodes[node].parallelism.value_or(plan_.options.parallelism);
+    return rescaled_[node].value_or(plan_.graph.nodes[node].parallelism.value_or(plan_.options.parallelism));
+  }
+
+  /// A rescale sets the parallelism of all operators that forward records to each other, but an upgrade can add others to them. Those follow
+  /// their neighbors, because rebalancing would separate the records of a key. If neighbors differ, the greater parallelism applies.
+  void find_rescaled() {
+    for (const GraphNode& node : plan_.graph.nodes) {
+      const auto changed = plan_.options.operators.find(node.name);
+      rescaled_.push_back(changed != plan_.options.operators.end() ? std::optional(changed->second) : std::nullopt);
+    }
+    const auto follows = [&](NodeId node, NodeId neighbor) {
+      const GraphNode& own = plan_.graph.nodes[node];
+      if (rescaled_[node] >= rescaled_[neighbor] || own.parallelism != plan_.graph.nodes[neighbor].parallelism) return false;
+      if (own.most_parallelism && own.most_parallelism < rescaled_[neighbor]) return false;
+      rescaled_[node] = rescaled_[neighbor];
+      return true;
+    };
+    const auto spreads = [&](const GraphEdge& edge) {
+      return edge.routing.kind == Routing::Kind::Forward && (follows(edge.to, edge.from) || follows(edge.from, edge.to));
+    };
+    while (std::ranges::any_of(plan_.graph.edges, spreads)) {}
   }
 
   void check_parallelism() const {
@@ -155,6 +174,7 @@ class Planner {
   }
 
   Plan& plan_;
+  std::vector<std::optional<std::uint32_t>> rescaled_;  // by node
   std::vector<std::uint32_t> vertex_of_;
 };
 

@@ -37,9 +37,10 @@ bool only_converts_changes(const Relation* relation) {
 
 /// A checkpoint may store the rows that wait for a chained operator, and a rescale must move them with their key. Changes that no longer
 /// contain it are not stored, since a later retraction could overtake them.
-void keep_with_key(GraphEdge& edge, const RowStream& stream) {
+void keep_with_key(GraphEdge& edge, const RowStream& stream, const GraphNode& reader) {
   if (edge.routing.kind != Routing::Kind::Forward) return;
-  if (!stream.partitioned_by.empty()) edge.key_routing = rows::key_routing(stream.partitioned_by.front());
+  if (!stream.partitioned_by.empty() && reader.kind == GraphNode::Kind::Operator)
+    edge.key_routing = rows::key_routing(stream.partitioned_by.front());
   else edge.inherits_key_order = stream.type->has_signs();
 }
 
@@ -132,7 +133,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
                             input.stream.type.get(), channel});
     if (input.kind == RowInput::Kind::Chained) graph_.edges.back().routing = chained_routing();  // the head's own input holds the type
     if (input.kind == RowInput::Kind::Hash) graph_.edges.back().key_routing = rows::key_routing(input.partitioned_by);
-    if (input.kind == RowInput::Kind::Forward && fusable && node.kind == GraphNode::Kind::Operator) keep_with_key(graph_.edges.back(), input.stream);
+    if (input.kind == RowInput::Kind::Forward && fusable) keep_with_key(graph_.edges.back(), input.stream, node);
   }
   const bool is_view = node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
   if (inputs.empty() ? !is_shared_source(node) : is_shared_source(graph_.nodes[inputs.front().stream.node])) tables_.insert(id);
