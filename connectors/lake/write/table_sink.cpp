@@ -43,6 +43,7 @@ class CommitterOperator final : public Operator, public SharedCommitter {
 
   void merge(const SharedCommitter& other) override { sinks_.push_back(dynamic_cast<const CommitterOperator&>(other).sinks_.front()); }
   void open(OperatorContext& context) override {
+    context.task_services().declare_commits(SinkCommits::Batched);
     stored_ = &context.state().list<CommitterState>("pending commits", ChunkKind::Split);
     committer_.emplace(committer_options(sinks_), context, std::exchange(*stored_, {}));
   }
