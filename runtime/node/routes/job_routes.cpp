@@ -59,7 +59,7 @@ std::string saved_script(const std::filesystem::path& savepoint) {
 bool has_other_release(ClusterCalls& cluster) {
   const auto list = api::from_json<api::NodeList>(cluster.ask({.method = "GET", .path = "/api/v1/nodes"}).body);
   const auto differs = [](const api::NodeInfo& node) { return !node.version.empty() && series_of(node.version) != series_of(kVersion); };
-  return list && std::ranges::any_of(list->nodes, differs);
+  return !list || std::ranges::any_of(list->nodes, differs);
 }
 
 /// Returns the choices that a new job must keep. If only other nodes can read its savepoint, the request has to state them.
