@@ -22,7 +22,9 @@ void ProbedRows::find(const LargeKeys::Place& first, std::string_view last, std:
   const std::span<const Row> rows = std::span(rows_).subspan(range.first, range.end - range.first);
   auto row = std::ranges::partition_point(rows, [&](const Row& one) { return one.place.position < first.position; });
   for (; row != rows.end() && (last.empty() || row->place.position <= last); ++row) {
-    const auto number = static_cast<std::uint32_t>(kFirstNumber + static_cast<std::size_t>(&*row - rows_.data()));
+    const auto single = singles_.find({first.large, row->place.position});
+    const std::size_t index = single != singles_.end() ? single->second : static_cast<std::size_t>(&*row - rows_.data());
+    const auto number = static_cast<std::uint32_t>(kFirstNumber + index);
     if (const auto packed = unwrap_(*row)) found.push_back({*packed, nullptr, number, probe});
   }
   if (!reaches(range, last)) rest_ = {first.large, std::string(rows.back().place.position), std::string(last), probe};
