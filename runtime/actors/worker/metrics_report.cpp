@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/coordination/key_share.hpp>
-
 namespace weir {
 
 Duration ReportPace::after(const std::vector<wire::TaskFigures>& tasks) {
@@ -14,13 +12,17 @@ Duration ReportPace::after(const std::vector<wire::TaskFigures>& tasks) {
   std::uint64_t records = 0;
   for (const wire::TaskFigures& task : tasks) records += task.records_in + task.records_read + task.records_written;
   idle_reports_ = std::exchange(records_, records) == records && !tasks.empty() ? idle_reports_ + 1 : 0;
+  // The leader measures a wait for disk space by counting reports.
+  const auto lacks_space = [](const auto& task) {
+    return std::ranges::any_of(task.chain, [](const auto& op) { return !op.full_disk.empty(); });
+  };
+  if (std::ranges::any_of(tasks, lacks_space)) return kShortest;
   return idle_reports_ >= kReportsUntilIdle ? kLongest : std::clamp<Duration>(kPerTask * std::ssize(tasks), kShortest, kLongest);
 }
 
-void combine_key_loads(std::vector<wire::TaskFigures>& tasks, std::uint32_t key_groups) {
+void combine_key_loads(std::vector<wire::TaskFigures>& tasks) {
   std::map<std::uint32_t, wire::TaskFigures*> first_senders;  // by vertex
   for (wire::TaskFigures& task : tasks) {
-    for (auto& [vertex, key] : task.hot_keys) key.share = diagnosis::share_of_key(task, vertex, key, key_groups);
     for (const auto& [vertex, bins] : std::exchange(task.key_loads, {})) {
       std::vector<std::uint64_t>& sums = first_senders.try_emplace(vertex, &task).first->second->key_loads[vertex];
       sums.resize(std::max(sums.size(), bins.size()));

@@ -19,6 +19,6 @@ class ReportPace {
 };
 
 /// Sums the loads of key groups into the first task that sends to each vertex. They would otherwise grow with the square of the parallelism.
-void combine_key_loads(std::vector<wire::TaskFigures>& tasks, std::uint32_t key_groups);
+void combine_key_loads(std::vector<wire::TaskFigures>& tasks);
 
 }  // namespace weir

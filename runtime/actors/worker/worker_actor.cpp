@@ -210,7 +210,7 @@ class Worker {
     for (std::uint32_t task = 0; task < here_.size(); ++task) {
       if (here_[task] && deployed_) figures.tasks.push_back(figures_of(task));
     }
-    combine_key_loads(figures.tasks, plan_->options.key_groups);
+    combine_key_loads(figures.tasks);
     tell_node(figures);
     self_->delayed_send(self_, report_pace_.after(figures.tasks), ReportFigures{});
   }
@@ -340,7 +340,8 @@ class Worker {
   void set_up(const wire::Deploy& deploy) {
     if (!plan_ || deployed_ || reader_ || lists_) throw Failure("received an unexpected request to deploy");
     if (deploy.worker_of_task.size() != plan_->tasks.size() || deploy.self >= deploy.workers.size()) {
-      throw Failure("the plan has " + std::to_string(plan_->tasks.size()) + " tasks here and " + std::to_string(deploy.worker_of_task.size()) + " at the leader");
+      throw Failure("the plan has " + std::to_string(plan_->tasks.size()) + " tasks here and " +
+                    std::to_string(deploy.worker_of_task.size()) + " at the leader");
     }
     deploy_ = deploy;
     if (attempt_) return;
@@ -587,28 +588,28 @@ class Worker {
   std::string host_;    // at which other processes reach this one
   JobSettings settings_;
   std::optional<wire::Deploy> deploy_;
-  std::vector<bool> here_;               // of all tasks of the plan
+  std::vector<bool> here_;  // of all tasks of the plan
   std::shared_ptr<JobBoard> board_;
   caf::actor writer_;
   std::unique_ptr<Attempt> attempt_;
   WorkerLinks links_{self_, options_};
-  std::vector<std::uint32_t> ready_;     // tasks that are, and are not reported yet
-  std::optional<ListExpansion> lists_;   // while part lists are read
-  std::unique_ptr<PartReader> reader_;   // while state is read
+  std::vector<std::uint32_t> ready_;      // tasks that are, and are not reported yet
+  std::optional<ListExpansion> lists_;    // while part lists are read
+  std::unique_ptr<PartReader> reader_;    // while state is read
   std::optional<StoredState> restoring_;  // while its pieces go to the tasks
-  std::optional<StoredJob> stored_;      // until the tasks may open
-  std::string savepoint_of_;             // the job whose savepoint that is
-  std::vector<message::TooLate> late_;   // tasks that came to open when the answer did not count any more
-  std::optional<ProcessingTime> asked_;  // for tasks to open, until the answer comes
+  std::optional<StoredJob> stored_;       // until the tasks may open
+  std::string savepoint_of_;              // the job whose savepoint that is
+  std::vector<message::TooLate> late_;    // tasks that came to open when the answer did not count any more
+  std::optional<ProcessingTime> asked_;   // for tasks to open, until the answer comes
   std::shared_ptr<CallCell> loading_ = std::make_shared<CallCell>();
   HangGuard guard_;
   std::optional<message::Packet> failure_;  // the last one told
-  bool running_ = false;                 // it was told to go
-  std::set<std::uint32_t> finished_;     // tasks
-  CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
-  CheckpointId last_checkpoint_ = 0;     // that the job is to end with
+  bool running_ = false;                    // it was told to go
+  std::set<std::uint32_t> finished_;        // tasks
+  CheckpointId newest_checkpoint_ = 0;      // that it was told to take; before the first, that it continues from
+  CheckpointId last_checkpoint_ = 0;        // that the job is to end with
   ReportPace report_pace_;
-  CheckpointDemand demand_;              // as reported
+  CheckpointDemand demand_;  // as reported
   ProcessingTime began_ = steady_now();
   bool shadow_ = false;
   bool backfills_ = false;

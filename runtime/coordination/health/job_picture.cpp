@@ -4,7 +4,6 @@
 #include <numeric>
 #include <utility>
 
-#include <weir/coordination/key_share.hpp>
 #include <weir/coordination/phrases.hpp>
 #include <weir/graph/wiring.hpp>
 #include <weir/state/key_ranges.hpp>
@@ -51,18 +50,33 @@ void add_task_span(VertexPicture& vertex, const TaskSpan& span) {
   }
 }
 
-/// With few equally frequent keys, each has a large share without being hot. The number of non-empty bins is a lower bound for the keys.
-bool stands_out(const JobPicture& picture, std::uint32_t vertex, double share) {
-  constexpr double kMostRecords = 0.6;
-  constexpr double kTimesAverage = 1.4;
-  std::vector<bool> used;
+/// Returns the records in each bin of a vertex's key groups, from all senders.
+std::vector<std::uint64_t> bin_loads_of(const JobPicture& picture, std::uint32_t vertex) {
+  std::vector<std::uint64_t> sums;
   for (const std::optional<TaskSpan>& span : picture.tasks) {
     if (!span || !span->now->key_loads.contains(vertex)) continue;
     const std::vector<std::uint64_t>& bins = span->now->key_loads.at(vertex);
-    used.resize(std::max(used.size(), bins.size()));
-    for (std::size_t bin = 0; bin < bins.size(); ++bin) used[bin] = used[bin] || bins[bin] > 0;
+    sums.resize(std::max(sums.size(), bins.size()));
+    std::ranges::transform(bins, sums, sums.begin(), std::plus());
   }
-  const auto keys = static_cast<double>(std::count(used.begin(), used.end(), true));
+  return sums;
+}
+
+/// Returns a key's share of the records that a task sends to a vertex. With too few samples, it returns that of the key's bin.
+double share_of_key(const wire::HotKey& key, const std::vector<std::uint64_t>& bins, std::uint32_t key_groups) {
+  constexpr double kLeastRecords = 30;  // with fewer, chance alone makes a key look hot
+  if (key.share) return *key.share;
+  const std::size_t bin = key.group >> bin_shift(key_groups);
+  if (bin >= bins.size()) return 0;
+  const double all = std::accumulate(bins.begin(), bins.end(), 0.0);
+  return all < kLeastRecords ? 0 : static_cast<double>(bins[bin]) / all;
+}
+
+/// With few equally frequent keys, each has a large share without being hot. The number of non-empty bins is a lower bound for the keys.
+bool stands_out(const std::vector<std::uint64_t>& bins, double share) {
+  constexpr double kMostRecords = 0.6;
+  constexpr double kTimesAverage = 1.4;
+  const auto keys = static_cast<double>(std::ssize(bins) - std::ranges::count(bins, 0U));
   return keys == 0 || share >= std::min(kMostRecords, kTimesAverage / keys);
 }
 
@@ -72,6 +86,7 @@ void find_hot_keys(JobPicture& picture) {
   constexpr double kStalled = 1e-3;    // the records per second assumed for a sender that backpressure has stopped
   std::vector<double> sent(picture.vertices.size());
   std::map<std::pair<std::uint32_t, std::string>, double> by_key;
+  std::map<std::uint32_t, std::vector<std::uint64_t>> bins;
   for (const std::optional<TaskSpan>& span : picture.tasks) {
     if (!span) continue;
     for (const OutputSpan& output : span->outputs) {
@@ -81,13 +96,14 @@ void find_hot_keys(JobPicture& picture) {
       sent[to] += weight;
       const auto key = span->now->hot_keys.find(to);
       if (key == span->now->hot_keys.end() || weight == 0) continue;
-      by_key[{to, key->second.text}] += weight * share_of_key(*span->now, to, key->second, picture.shape.key_groups);
+      if (!bins.contains(to)) bins[to] = bin_loads_of(picture, to);
+      by_key[{to, key->second.text}] += weight * share_of_key(key->second, bins[to], picture.shape.key_groups);
     }
   }
   for (const auto& [place, records] : by_key) {
     std::optional<api::HotKeyInfo>& hot = picture.vertices[place.first].hot_key;
     const double share = records / sent[place.first];
-    if (share >= (hot ? hot->share : kLeastShare) && stands_out(picture, place.first, share)) hot = {place.second, share};
+    if (share >= (hot ? hot->share : kLeastShare) && stands_out(bins[place.first], share)) hot = {place.second, share};
   }
 }
 
