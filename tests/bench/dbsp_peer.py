@@ -1,4 +1,4 @@
-"""Builds and runs the Nexmark circuits in tests/bench/dbsp, for sql_peers.py."""
+"""Builds and runs the circuits in tests/bench/dbsp, for sql_peers.py and tpc_views.py."""
 
 import os
 import sys
@@ -12,12 +12,14 @@ import written_rows
 
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", WORK / "dbsp")).absolute()
 MISSING_QUERIES = {"q10"}
+TPCH_QUERIES = {1, 3, 4, 5, 18}
 BATCH_EVENTS = 40_000  # as in Feldera's own Nexmark benchmark
 CHECKED_BATCH_EVENTS = 1000  # so that a small input takes many transactions
 
 
-def build():
-    call(["cargo", "build", "--release", "--locked", "--manifest-path", ROOT / "tests/bench/dbsp/Cargo.toml", "--target-dir", TARGET])
+def build(program="nexmark-dbsp"):
+    manifest = ROOT / "tests/bench/dbsp/Cargo.toml"
+    call(["cargo", "build", "--release", "--locked", "--bin", program, "--manifest-path", manifest, "--target-dir", TARGET])
 
 
 def command_of(query, file, side, batch_events):

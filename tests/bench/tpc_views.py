@@ -1,19 +1,23 @@
 #!/usr/bin/env python3
-"""The queries of TPC-H, maintained under inserts, updates and deletes by Weir and by Flink SQL. Run by deploy/test --bench peers --views.
+"""The queries of TPC-H, maintained under inserts, updates and deletes by Weir, Flink and DBSP. Run by deploy/test --bench peers --views.
 
-Both read the same changelogs, at parallelism 1 with a checkpoint every ten seconds, and write the changes of the result. Its final rows
+Weir and Flink read the same changelogs, at parallelism 1 with a checkpoint every ten seconds, and write the changes of the result. Its final rows
 must equal DuckDB's. Flink has mini-batches, and Weir its defaults. A figure is processor time. Weir's is that of its whole process. Flink
 stays in one process, and its time for the same query on empty tables is subtracted. These are not audited results of the TPC's benchmark.
+DBSP runs hand-written circuits on the same files, without checkpoints.
 """
 
 import argparse
 import contextlib
+import json
 import re
 import shlex
 import shutil
 import sys
+from collections import Counter, defaultdict
 from statistics import median
 
+import dbsp_peer
 from peers import WORK, Failure, into_page_cache
 from peers_report import geometric_mean, markdown
 from scaling import built_weir, spread
@@ -64,18 +68,31 @@ def flink_seconds(suite, query, flink):
     return full - empty
 
 
-def measure(suite, query, options, flink):
-    """Returns the times of Weir and of Flink."""
+def dbsp_seconds(suite, number, expected):
+    output = WORK / "dbsp-rows.jsonl"
+    usage, _ = usage_of([dbsp_peer.TARGET / "release/tpch-dbsp", str(number), suite.folder, str(dbsp_peer.BATCH_EVENTS), output])
+    rows = Counter()
+    for row, weight in map(json.loads, output.read_text().splitlines()):
+        rows[tuple(map(str, row))] += weight
+    check(list(rows.elements()), expected)
+    return usage["cpu_seconds"]
+
+
+def measure(suite, number, options, flink):
+    """Returns the times of each engine."""
+    query = suite.queries[number]
     into_page_cache(*(suite.folder / f"{name}.json" for name in suite.tables_of(query)))
     expected = run_duckdb(suite, query).rows
-    ours, theirs = [], []
+    times = defaultdict(list)
     for _ in range(options.rounds):
-        ours.append(weir_seconds(suite, query, options))
+        times["Weir"].append(weir_seconds(suite, query, options))
         check_written("Weir", expected)
         if flink:
-            theirs.append(flink_seconds(suite, query, flink))
+            times["Flink"].append(flink_seconds(suite, query, flink))
             check_written("Flink", expected)
-    return ours, theirs
+        if options.dbsp and number in dbsp_peer.TPCH_QUERIES:
+            times["DBSP"].append(dbsp_seconds(suite, number, expected))
+    return times
 
 
 def main():
@@ -86,28 +103,34 @@ def main():
     parser.add_argument("--weir", help="default: build/bin/weir, which is built first")
     parser.add_argument("--weir-options", default="", help="more options for weir sql, such as '--state disk'")
     parser.add_argument("--without-flink", action="store_true")
+    parser.add_argument("--dbsp", action="store_true", help="also run the five queries that have a circuit")
     options = parser.parse_args()
+    if options.dbsp:
+        dbsp_peer.build("tpch-dbsp")
     options.weir = options.weir or built_weir()
     suite = changelogs.of(suites.load("tpch", options.scale))
     WORK.mkdir(parents=True, exist_ok=True)
-    lines, ratios, status = [], [], 0
+    lines, ratios, status = [], {"Flink": [], "DBSP": []}, 0
     with contextlib.ExitStack() as stack:
         flink = None if options.without_flink else Flink(options.weir)
         if flink:
             stack.callback(flink.stop)
         for number in options.only or suite.queries:
             try:
-                ours, theirs = measure(suite, suite.queries[number], options, flink)
-                ratios += [median(theirs) / median(ours)] if flink else []
-                lines.append([str(number), spread(ours), *([spread(theirs), f"{ratios[-1]:.1f}"] if flink else ["", ""])])
+                times = measure(suite, number, options, flink)
+                lines.append([str(number), spread(times["Weir"])])
+                for peer, found in ratios.items():
+                    found.extend([median(times[peer]) / median(times["Weir"])] if times[peer] else [])
+                    lines[-1] += [spread(times[peer]), f"{found[-1]:.1f}"] if times[peer] else ["", ""]
             except Failure as failure:
-                lines.append([str(number), " ".join(str(failure).split()), "", ""])
+                lines.append([str(number), " ".join(str(failure).split()), "", "", "", ""])
                 status = 1
             print(*lines[-1], sep="  ", file=sys.stderr)
-    print(markdown(["Query", "Weir, s", "Flink, s", "Flink to Weir"], lines))
-    if ratios and min(ratios) > 0:
-        summary = f"geometric mean {geometric_mean(ratios):.1f}, from {min(ratios):.1f} to {max(ratios):.1f}"
-        print(f"\nFlink to Weir on {len(ratios)} queries: {summary}.")
+    print(markdown(["Query", "Weir, s", "Flink, s", "Flink to Weir", "DBSP, s", "DBSP to Weir"], lines))
+    for peer, found in ratios.items():
+        if found and min(found) > 0:
+            summary = f"geometric mean {geometric_mean(found):.1f}, from {min(found):.1f} to {max(found):.1f}"
+            print(f"\n{peer} to Weir on {len(found)} queries: {summary}.")
     return status
 
 
