@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """The time from an event to its result with default settings on one node, and the cost of the job with and without input.
 
-Events are PostgreSQL commits of one row, or Kafka messages. Processor time is that of the worker, and of the node apart.
+Events are PostgreSQL commits of one row, or Kafka messages. Processor time is that of the worker, and of the node apart. The case
+"flink" runs the at-least-once job on Flink, whose only process counts as the node.
 """
 
 import argparse
@@ -20,7 +21,9 @@ import time
 import unittest
 from pathlib import Path
 
+from peers import JAVA
 from scaling import built_weir, start_nodes
+from sql_peers import JAR, build_flink_sql
 from view_reads import ENVIRONMENT, ROOT, call, processor_seconds, wait_until
 
 SETTLING = 12  # seconds without input, in which a job takes its last checkpoint
@@ -81,7 +84,8 @@ class FromPostgres:
 
 
 class FromKafka:
-    def __init__(self, stack, servers, guarantee):
+    def __init__(self, stack, servers, name):
+        guarantee = "at-least-once" if name == "flink" else name
         broker = servers.Broker()
         broker.create("events", "results")
         self.script = f"""
@@ -100,7 +104,7 @@ class FromKafka:
         return follow(self.consumer.stdout)
 
 
-CASES = {"subscriber": FromPostgres, "jdbc": FromPostgres, "exactly-once": FromKafka, "at-least-once": FromKafka}
+CASES = {"subscriber": FromPostgres, "jdbc": FromPostgres, "exactly-once": FromKafka, "at-least-once": FromKafka, "flink": FromKafka}
 
 
 def cost_of(node, act):
@@ -117,13 +121,26 @@ def cost_of(node, act):
     return f"{100 * worker / seconds:.1f} + {100 * (both - worker) / seconds:.1f} %, {written / seconds / 1000:.0f} kB/s"
 
 
+def start_job(stack, options, script, name):
+    """Returns the node's address and its process."""
+    if name == "flink":
+        build_flink_sql()
+        return None, spawn(
+            stack, *JAVA.split(), JAR, script, "--set", "execution.checkpointing.interval=10s", stderr=subprocess.DEVNULL
+        ).pid
+    address, (node,) = start_nodes(stack, options.weir, script.parent, 1)
+    if name == options.cases[0]:
+        print(f"| no job | | | | {cost_of(node, lambda: time.sleep(options.seconds))} |")
+    call(options.weir, "submit", script, "--node", address)
+    return address, node
+
+
 def measure(stack, options, servers, name):
     stack.callback(unittest.doModuleCleanups)  # which stop the servers
     folder = Path(stack.enter_context(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
     case = CASES[name](stack, servers, name)
-    address, (node,) = start_nodes(stack, options.weir, folder, 1)
     (folder / "job.sql").write_text(case.script)
-    call(options.weir, "submit", folder / "job.sql", "--node", address)
+    address, node = start_job(stack, options, folder / "job.sql", name)
     results = case.observe(address)
 
     def send(first, seconds):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How the processor time of SQL jobs grows: with the parallelism of two shuffles, and with the rows of queries whose state grows."""
+"""How the cost of SQL jobs grows: with the parallelism of two shuffles, with the rows in state, and with the number of joins."""
 
 import argparse
 import contextlib
@@ -10,6 +10,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from peers import WORK, Failure
+from sql_peers import MINI_BATCH, Flink, usage_of
 from view_reads import ROOT, call, free_address, processor_seconds, start, wait_until
 
 NUMBERS = """CREATE TABLE t (n BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '1000000000', 'fields.n.kind' = 'sequence',
@@ -34,6 +36,12 @@ QUERIES = {
     "ARRAY_AGG": (f"SUM(CARDINALITY(a)) FROM (SELECT ARRAY_AGG(v) AS a FROM {LATEST} GROUP BY MOD(k, 20))", lambda rows: rows // 2),
     "sliding MAX": (f"MAX(m) FROM (SELECT MAX(v) OVER (ORDER BY k ROWS 100 PRECEDING) AS m FROM {LATEST})", lambda rows: rows),
 }
+STATES = {"memory": ["memory"], "disk": ["disk"], "spilled": ["disk", "--state-memory", "1MiB"]}
+LABELS = """CREATE TABLE codes WITH ('fields.n.end' = '{codes}') LIKE t;
+CREATE VIEW labels AS SELECT n - 1 AS code, LPAD(CAST(MAX(n) AS STRING), 50, '.') AS label FROM codes GROUP BY n;
+CREATE TABLE o (x BIGINT, y BIGINT) WITH ('connector' = 'print', 'changes' = 'final');
+"""
+FLINK_SECONDS = 60
 
 
 def spread(values):
@@ -43,7 +51,7 @@ def spread(values):
 def query_seconds(options, name, rows, state):
     query, result = QUERIES[name]
     script = f"{NUMBERS} CREATE TABLE o (x BIGINT) WITH ('connector' = 'print', 'changes' = 'final'); INSERT INTO o SELECT {query};"
-    command = [options.weir, "sql", "--quiet", "--parallelism", "1", "--checkpoint-interval", "10s", "--state", state]
+    command = [options.weir, "sql", "--quiet", "--parallelism", "1", "--checkpoint-interval", "10s", "--state", *STATES[state]]
     before = sum(os.times()[2:4])
     done = subprocess.run(command, input=script.format(rows=rows), capture_output=True, text=True, check=False)
     assert done.stdout == f"+I[{result(rows)}]\n", done
@@ -53,12 +61,37 @@ def query_seconds(options, name, rows, state):
 def measure_rows(options):
     print(f"| Query | State | Seconds for {options.rows:,} rows | For ten times as many | Ratio |\n|---|---|---|---|---|")
     for name in QUERIES:
-        for state in "memory", "disk":
+        for state in options.states:
             runs = [
                 [query_seconds(options, name, rows, state) for rows in (options.rows, 10 * options.rows)] for _ in range(options.rounds)
             ]
             few, many = zip(*runs, strict=True)
             print(f"| {name} | {state} | {spread(few)} | {spread(many)} | {spread([b / a for a, b in runs])} |", flush=True)
+
+
+def join_megabytes(options, rows, codes, statements):
+    """A statement is a list of numbers, and joins the labels by another key for each of them."""
+    script = (NUMBERS + LABELS).format(rows=rows, codes=codes)
+    for numbers in statements:
+        labels = ", ".join(f"d{i}.label" for i in numbers)
+        joins = " ".join(f"LEFT JOIN labels d{i} ON MOD(n / {i}, {codes}) = d{i}.code" for i in numbers)
+        script += f"INSERT INTO o SELECT COUNT(n), SUM(CHAR_LENGTH(CONCAT({labels}))) FROM t {joins};"
+    (WORK / "joins.sql").write_text(script)
+    usage, words = usage_of([options.weir, "sql", WORK / "joins.sql", "--quiet", "--parallelism=1", "--checkpoint-interval=10s"])
+    assert "".join(words) == "".join(f"+I[{rows},{50 * rows * len(numbers)}]" for numbers in statements), words
+    return usage["memory_mb"]
+
+
+def measure_joins(options):
+    print("| Joins | Peak MB | Peak MB of one join | Ratio |\n|---|---|---|---|")
+    cases = {
+        "a star with eight small tables": (300_000, 1000, [range(1, 9)]),
+        "ten statements with one large table": (1000, 300_000, [[i] for i in range(1, 11)]),
+    }
+    for name, (rows, codes, statements) in cases.items():
+        runs = [[join_megabytes(options, rows, codes, joins) for joins in (statements, [[1]])] for _ in range(options.rounds)]
+        many, one = zip(*runs, strict=True)
+        print(f"| {name} | {spread(many)} | {spread(one)} | {spread([a / b for a, b in runs])} |", flush=True)
 
 
 def start_nodes(stack, weir, folder, count, *words):
@@ -107,10 +140,42 @@ def measure_parallelism(options):
             print(f"| {count} | {tasks} | {spread([run[i] for run in runs])} | {spread([run[i] / run[0] for run in runs])} |", flush=True)
 
 
+def flink_microseconds(options, flink, parallelism):
+    """Flink gets mini-batches, and up to 2 GB of network buffers."""
+    settings = {f"table.exec.mini-batch.{key}": value for key, value in MINI_BATCH.items()} | {"parallelism.default": parallelism}
+    settings |= {f"taskmanager.memory.network.{bound}": f"{min(2048, 16 * parallelism)}mb" for bound in ("min", "max")}
+    seconds = []
+    for rows in 1000, options.records:
+        (WORK / "job.sql").write_text(
+            "".join(f"SET '{key}' = '{value}';\n" for key, value in settings.items()) + SHUFFLES.format(rows=rows)
+        )
+        seconds.append(flink.run(f"within {FLINK_SECONDS} {WORK / 'job.sql'}")["cpu_s"])
+        if seconds[-1] >= FLINK_SECONDS:
+            raise Failure(f"{rows:,} records take over {FLINK_SECONDS} s")
+    return (seconds[1] - seconds[0]) / options.records * 1e6
+
+
+def measure_flink(options):
+    print("| Parallelism | Flink in one process, µs per record |\n|---|---|")
+    flink = Flink(options.weir)
+    try:
+        flink_microseconds(options, flink, 2)  # warms up the JVM
+        for tasks in options.parallelism:
+            print(f"| {tasks} | {spread([flink_microseconds(options, flink, tasks) for _ in range(options.rounds)])} |", flush=True)
+    except Failure as failure:
+        print(f"| next | {' '.join(str(failure).split())} |")
+    finally:
+        flink.stop()
+
+
+PARTS = {"parallelism": measure_parallelism, "flink": measure_flink, "rows": measure_rows, "joins": measure_joins}
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--weir", help="default: build/bin/weir, which is built first")
-    parser.add_argument("--only", choices=["parallelism", "rows"])
+    parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS))
+    parser.add_argument("--states", nargs="+", choices=STATES, default=list(STATES))
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--rows", type=int, default=20_000, help="a multiple of 1,000")
     parser.add_argument("--records", type=int, default=5_000_000, help="of the shuffles")
@@ -118,10 +183,9 @@ def main():
     parser.add_argument("--parallelism", type=int, nargs="+", default=[8, 32, 128, 512])
     options = parser.parse_args()
     options.weir = options.weir or built_weir()
-    if options.only != "rows":
-        measure_parallelism(options)
-    if options.only != "parallelism":
-        measure_rows(options)
+    WORK.mkdir(parents=True, exist_ok=True)
+    for part in options.only:
+        PARTS[part](options)
 
 
 def built_weir():
