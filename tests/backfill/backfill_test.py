@@ -107,6 +107,30 @@ class Edits(backfills.BackfillTest):
         self.append("u/2.json", [{"op": "d", "before": {"k": 2, "z": 2}}])
         self.expect_view("j", [(x,) for _, x, y in ROWS * 2 if y < 2])
 
+    def test_the_indexes_of_filtered_tables_outlive_their_first_reader(self):
+        views = [
+            f"CREATE MATERIALIZED VIEW {key}{parity} AS SELECT {value} FROM t JOIN u ON t.{key} = u.k WHERE MOD(z, 2) = {parity};"
+            for key, value in (("k", "x + z"), ("y", "x"))
+            for parity in (0, 1)
+        ]
+        self.begin(SUMS + "".join(views))
+        self.assertIn("shared/index of u.k, u.z by u.k where", str(self.api(f"jobs/{self.job_id}/plan")))
+        self.append("u/1.json", [{"op": "c", "after": {"k": k, "z": k}} for k in range(4)])
+        self.expect_view("y0", [(x,) for _, x, y in ROWS if y % 2 == 0])
+        self.assertNotIn("backfilled", self.upgrade(SUMS + "".join(views[1:]), "--drop-state", "view/k0"))
+        self.append("t/3.csv", ROWS)
+        self.expect_view("y0", [(x,) for _, x, y in ROWS * 2 if y % 2 == 0])
+
+    def test_an_operator_that_is_added_to_a_rescaled_chain_keeps_its_keys_together(self):
+        pairs = "CREATE MATERIALIZED VIEW j AS SELECT a.x FROM t a JOIN t b ON a.x = b.x;"
+        self.begin(SUMS + pairs)
+        self.expect_view("j", [(x,) for _, x, _ in ROWS])
+        self.weir("rescale", "job", "j/join t.x = t.x", "3")
+        self.upgrade(SUMS + pairs + "CREATE MATERIALIZED VIEW n AS SELECT x, COUNT(*) FROM j GROUP BY x;", "--backfill=off")
+        for count in range(1, 4):
+            self.append(f"t/{count + 2}.csv", [(0, x, 0) for x in range(1000, 1020)])
+            self.expect_view("n", [(x, count**2) for x in range(1000, 1020)])
+
     def test_missing_history_is_reported_and_the_other_options_remain(self):
         self.begin()
         self.remove_first_file()

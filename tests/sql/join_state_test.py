@@ -58,11 +58,28 @@ class JoinState(ChangelogTest):
         found = [plan.count("in every task") if "star join" in plan else None for plan in said.split("deterministic:")]
         self.assertEqual(dict(zip(broadcast_inputs, found, strict=False)), broadcast_inputs)
 
-    def test_statements_share_the_index_of_a_large_table(self):
+    def test_the_choice_of_a_star_does_not_affect_other_statements(self):
+        filtered = "(SELECT * FROM a WHERE k = 1)"  # equal joins would be computed once
+        joins = [f"/*+ BROADCAST(b) */ a.id, b.x + c.x FROM {TWO_KEYS}", f"a.k, b.y + c.y FROM {filtered} {TWO_KEYS}"]
+        joins += [f"b.x, c.x FROM {ONE_KEY}", f"b.y, c.y + z.y FROM {filtered} {ONE_KEY} LEFT JOIN b z ON a.id = z.x"]
+        joins += [f"b.k, c.k + z.k FROM {ONE_KEY} LEFT JOIN b z ON a.id = z.x"]
+        plan = self.check([f"SELECT {query}" for query in joins])
+        self.assertEqual((plan.count("star join on"), plan.count("left join on"), plan.count("in every task")), (4, 2, 1), plan)
+
+    def enlarge_tables(self):
         """Rows without a key make the tables large, but are not stored."""
         for name, row in ("b", {"op": "c", "after": {}}), ("e", {}):
             with (self.folder / name).open("a") as file:
                 file.write((json.dumps(row).ljust(200) + "\n") * 11_000)
+
+    def test_filtered_tables_that_are_joined_in_both_orders(self):
+        self.enlarge_tables()
+        first, second = "JOIN b ON t.x = b.x AND b.k = 1", "JOIN e ON t.y = e.y AND e.k = 0"
+        queries = [f"SELECT b.id, e.id FROM {joins}" for joins in (f"a t {first} {second}", f"c t {second} {first}")]
+        self.assertIn("shared index by", self.check(queries))
+
+    def test_statements_share_the_index_of_a_large_table(self):
+        self.enlarge_tables()
         queries = [
             "SELECT a.id, t.y FROM a LEFT JOIN {} t ON a.x = t.x AND a.k = t.k",
             "SELECT c.id, t.id FROM {} t JOIN c ON t.k = c.k AND t.x = c.y + 1",
