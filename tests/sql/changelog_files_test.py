@@ -86,6 +86,13 @@ class ChangelogFiles(WeirTest):
         for table in (self.table(), self.table(key=""), "SET 'execution.runtime-mode' = 'batch';" + self.table()):
             self.assertEqual(self.final_rows(table, "SELECT v % 2 AS parity, name FROM t", 3), expected, table)
 
+    def test_an_invalid_envelope_among_many_lines_is_named(self):
+        file = self.folder / "changes/part-3.json"
+        lines = file.read_text().splitlines()
+        for index in 1, 17, 18, 200:
+            file.write_text("\n".join([*lines[:index], json.dumps(json.loads(lines[index]) | {"op": "x"}), *lines[index:]]))
+            self.assertIn(f"part-3.json:{index + 1}:1", self.weir("sql", "-e", self.table() + "SELECT COUNT(v) FROM t", status=1))
+
     def test_a_plain_copy_keeps_no_state(self):
         self.assertNotIn("metadata of all", self.weir("sql", "-e", self.table() + "EXPLAIN SELECT * FROM t WHERE v > 0"))
         self.assertIn("metadata of all", self.weir("sql", "-e", self.table() + "EXPLAIN SELECT * FROM t WHERE name > 'part-3'"))

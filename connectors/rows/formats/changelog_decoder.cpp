@@ -83,6 +83,28 @@ class ChangelogDecoder final : public RowDecoder, public EnvelopeDecoder {
     if (error) json_.columns().drop_rows(first);
     return error;
   }
+  /// Stops before an invalid envelope. The lines after it are then parsed again, so the steps start small, and no bad field may have been
+  /// counted in them.
+  ParsedRows decode_lines(std::string_view text, std::size_t most) override {
+    constexpr std::size_t kFirstStepLines = 16;
+    ParsedRows done;
+    for (bool goes_on = parses_lines() && !old_names_ && !changelog_.rules.ignores_errors; goes_on && done.rows < most;) {
+      const std::size_t first = json_.columns().size();
+      const std::size_t wanted = std::min(most - done.rows, std::max(done.rows, kFirstStepLines));
+      const ParsedRows parsed = json_.read_lines(text.substr(done.bytes), wanted);
+      std::size_t valid = 0;
+      while (valid < parsed.rows && !add_changes(first + valid, Row(), true)) ++valid;
+      if (valid == parsed.rows) {
+        done.bytes += parsed.bytes;
+      } else {
+        json_.columns().drop_rows(first + valid);
+        for (std::size_t line = 0; line < valid; ++line) done.bytes = text.find('\n', done.bytes) + 1;
+      }
+      done.lines = done.rows += valid;
+      goes_on = valid == wanted;
+    }
+    return done;
+  }
   /// Filters must run before the rows are parsed, and lists have no fast path.
   bool parses_lines() const override { return filters_.empty() && !envelope_.has_row_arrays; }
   std::size_t parse_lines(std::string_view text, std::size_t most) override {

@@ -1,5 +1,5 @@
 // A message of a changelog format yields any number of rows, or an error that only its envelope reveals. RowDecoder::decode_lines() cannot
-// express that, so a decoder of such a format offers its fast path in two steps: it parses the JSON of many messages together, and then
+// attribute them to messages, so a decoder of such a format offers its fast path in two steps: it parses the JSON of many messages together, and then
 // interprets each message in its turn. Callers find this interface by dynamic_cast from the RowDecoder. One thread.
 #pragma once
 
