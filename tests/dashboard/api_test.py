@@ -65,6 +65,9 @@ class Routes(unittest.TestCase):
         families = set(re.findall(r"^# TYPE (\w+)", metrics, re.MULTILINE))
         for family in ("weir_job_health", "weir_task_time_seconds_total", "weir_worker_memory_bytes", "weir_node_cpu_ratio"):
             self.assertIn(family, families)
+        summary = request(address, "GET", "/metrics?summary=1").body.decode()
+        self.assertIn("weir_task_time_seconds_total{", summary)
+        self.assertNotRegex(summary, r'[{,](task|index)="')
         self.assertEqual(request(address, "GET", "/api/v1/jobs/2").json(), {"error": "there is no job 2"})
         self.assertEqual(request(address, "GET", "/api/v1/jobs/2/logs").status, 404)
         self.assertEqual(request(address, "GET", "/api/v1/jobs/1/logs?lines=0").status, 400)

@@ -32,6 +32,19 @@ TEST_CASE("a family is its help, its type and its samples") {
         "weir_records_total{task=\"1\",job=\"2\"} 0.25\n");
 }
 
+TEST_CASE("a summary has the sum of the tasks' counters, and the greatest of their delays") {
+  MetricsText text(MetricsText::Detail::Summary);
+  for (const Type type : {Type::Counter, Type::Gauge}) {
+    text.family(type == Type::Counter ? "weir_records_total" : "weir_lag_seconds", type, "Help.");
+    text.sample({{"vertex", "a"}, {"task", "0"}}, 3);
+    text.sample({{"vertex", "b"}, {"task", "1"}}, 7);
+    text.sample({{"vertex", "a"}, {"task", "2"}}, 2);
+  }
+  const std::string summary = text.take();
+  CHECK(summary.find("weir_records_total{vertex=\"a\"} 5\nweir_records_total{vertex=\"b\"} 7\n") != std::string::npos);
+  CHECK(summary.ends_with("weir_lag_seconds{vertex=\"a\"} 3\nweir_lag_seconds{vertex=\"b\"} 7\n"));
+}
+
 TEST_CASE("a family without samples is not there") {
   MetricsText text;
   text.family("weir_a", Type::Gauge, "A.");
