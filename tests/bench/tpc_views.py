@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """The queries of TPC-H, maintained under inserts, updates and deletes by Weir, Flink and DBSP. Run by deploy/test --bench peers --views.
 
-Weir and Flink read the same changelogs, at parallelism 1 with a checkpoint every ten seconds, and write the changes of the result. Its final rows
-must equal DuckDB's. Flink has mini-batches, and Weir its defaults. A figure is processor time. Weir's is that of its whole process. Flink
-stays in one process, and its time for the same query on empty tables is subtracted. These are not audited results of the TPC's benchmark.
-DBSP runs hand-written circuits on the same files, without checkpoints.
+Weir and Flink read the same changelogs, at parallelism 1 with a checkpoint every ten seconds, and write the changes of the result. Its
+final rows must equal DuckDB's. Flink has mini-batches, and Weir its defaults. DBSP runs hand-written circuits, without checkpoints.
+
+A figure is the processor time of a whole process. Flink stays in one process, and its time for the same query on empty tables is
+subtracted. These are not audited results of the TPC's benchmark.
 """
 
 import argparse
