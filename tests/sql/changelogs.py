@@ -1,70 +1,38 @@
-"""Random changelogs, and the comparison of queries over them with SQLite on the final tables."""
+"""A seeded changelog in Debezium's format, for tests that read it through a server as upserts."""
 
 import json
-import sqlite3
-from collections import Counter
-
-import written_rows
-from harness import WEIR, WeirTest
-from run import Run
-
-COLUMNS = "id INT, k INT, x INT, y INT, d DOUBLE, s VARCHAR(40)"
+import random
 
 
-class ChangelogTest(WeirTest):
-    def setUp(self):
-        super().setUp()
-        self.reference = sqlite3.connect(":memory:")
-        self.addCleanup(self.reference.close)
-        self.tables = ""
+def changelog(count, *, deletes=True):
+    """Returns the messages, and for each remaining key its row and the number of the message that wrote it."""
+    draw = random.Random(1)
+    messages, rows = [], {}
+    for number in range(count):
+        key = draw.randrange(20)
+        before = rows.pop(key, (None,))[0]
+        after = {"id": key, "word": f"a text too long to be inline, \u00e4 {number}", "ms": 1000 * (number + 1)}
+        if before and deletes and draw.random() < 0.2:
+            after = draw.choice([None, after | {"id": 100 + number}])
+        if after:
+            rows[after["id"]] = after, number
+        messages.append(json.dumps({"before": before, "after": after, "op": "c" if not before else "u" if after else "d"}))
+    return messages, rows
 
-    def random_row(self, key):
-        x = self.chance.randint(-500, 500)
-        row = {"k": self.chance.randint(0, 1), "x": x, "y": x + self.chance.randint(-1, 6), "d": x / 4, "s": f"a long prefix {x}"}
-        return {"id": key} | {name: None if self.chance.random() < 0.03 else value for name, value in row.items()}
 
-    def add_table(self, name, events, form="debezium-json"):
-        (self.folder / name).write_text("".join(json.dumps(event) + "\n" for event in events))
-        self.tables += (
-            f"CREATE TABLE {name} ({COLUMNS}) WITH ('connector' = 'filesystem', 'path' = '{self.folder / name}', 'format' = '{form}');\n"
-        )
+def check_versions(test, table, send, metadata, value_of):
+    """Joins a probe with each version of a changelog. `table(columns)` declares the table `versions`, and `send(messages)` fills it.
 
-    def add_random_table(self, name, changes):
-        """A few rows change all the time. Without changes, the table is append-only."""
-        rows = {key: self.random_row(key) for key in range(400)}
-        events = [{"op": "c", "after": row} for row in rows.values()]
-        for _ in range(changes):
-            key = self.chance.randrange(self.chance.choice([3, 400]))
-            before = rows.pop(key, None)
-            if not before or key < 3 or self.chance.random() < 0.9:
-                rows[key] = self.random_row(key) | ({"k": before["k"]} if before and self.chance.random() < 0.8 else {})
-            events.append({"op": "d" if key not in rows else "u" if before else "c", "before": before, "after": rows.get(key)})
-        self.add_table(name, *((events,) if changes else (rows.values(), "json")))
-        self.reference.execute(f"CREATE TABLE {name} ({COLUMNS})")
-        self.reference.executemany(f"INSERT INTO {name} VALUES (:id, :k, :x, :y, :d, :s)", rows.values())
-
-    def check(self, queries, prelude="", results=None, rate=1500):
-        """Returns the plan."""
-        text, wanted = prelude + self.tables, Counter()
-        for number, query in enumerate(queries):
-            text += (
-                f"CREATE TABLE q{number} (x BIGINT, y BIGINT) WITH ('connector' = 'filesystem', 'path' = '${{OUT}}/q{number}', "
-                f"'format' = 'debezium-json');\nINSERT INTO q{number} {query};\n"
-            )
-            rows = (results or {}).get(query) or self.reference.execute(query)
-            wanted.update((f"q{number} (debezium-json)", f'{{"x":{x},"y":{y}}}'.replace("None", "null")) for x, y in rows)
-        (self.folder / "updating.sql").write_text(text)
-        modes = {
-            "straight": lambda run: run.weir(WEIR, 4),
-            "unspilled": lambda run: run.weir(WEIR, 1, "--state", "disk", "--state-scratch", "scratch"),
-            "spilled": lambda run: run.in_mode(WEIR, "disk", 0),
-            "killed": lambda run: run.killed_at_length(WEIR, self.chance, rate, (0.4, 0.8)),
-        }
-        for mode, start in modes.items():
-            if mode == "spilled" and rate > 1500:  # room for a few rows is too little for a large table
-                continue
-            run = Run(self.folder / "updating.sql", self.folder / mode)
-            status, said = start(run)
-            self.assertEqual(status, 0, said)
-            self.assertFalse(written_rows.difference(wanted, written_rows.rows_in(run.out)), (mode, queries))
-        return self.weir("sql", "--explain", stdin=text.replace("${OUT}", "out"))
+    `metadata` declares the column `origin`, and `value_of(number)` is its value in a message.
+    """
+    messages, _ = changelog(100, deletes=False)
+    rows = [json.loads(message)["after"] for message in messages]
+    send([*messages, json.dumps({"after": {"id": -1, "ms": 10**9}, "op": "c"})])  # the last one advances the watermark
+    (test.folder / "probes.csv").write_text("".join(f"{row['id']},{row['ms'] + 500}\n" for row in rows))
+    time = "ms BIGINT, ts AS TO_TIMESTAMP_LTZ(ms, 3), WATERMARK FOR ts AS ts"
+    job = test.follow(
+        table(f"id INT PRIMARY KEY NOT ENFORCED, word STRING, origin {metadata}, {time}")
+        + f"""CREATE TABLE probes (id INT, {time}) WITH ('connector' = 'filesystem', 'path' = 'probes.csv', 'format' = 'csv');
+              SELECT v.word, v.origin FROM probes AS p LEFT JOIN versions FOR SYSTEM_TIME AS OF p.ts AS v ON p.id = v.id;"""
+    )
+    test.assertCountEqual(test.first_rows(job, len(rows)), [f"+I[{row['word']}, {value_of(number)}]" for number, row in enumerate(rows)])

@@ -3,8 +3,8 @@
 import json
 import unittest
 
-from changelogs import ChangelogTest
 from effort import effort
+from random_changelogs import ChangelogTest
 
 ONE_KEY = "a LEFT JOIN b ON a.id = b.id JOIN c ON c.id = a.id"
 TWO_KEYS = "a LEFT JOIN b ON a.x = b.id LEFT JOIN c ON a.y = c.id"

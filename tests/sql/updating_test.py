@@ -3,8 +3,8 @@
 import statistics
 import unittest
 
-from changelogs import COLUMNS, ChangelogTest
 from effort import effort
+from random_changelogs import COLUMNS, ChangelogTest
 
 CONDITIONS = [
     "a.x BETWEEN b.x AND b.y",
