@@ -56,6 +56,8 @@ Broker& broker() { return strict().broker; }
 struct Writer {
   Writer(const KafkaCluster& cluster, const std::string& topic, const std::string& codec, std::size_t batch_bytes)
       : writing{cluster, topic, topic + "-markers", codec}, client(KafkaClient::Role::Writer, cluster, {}) {
+    // As in a sink, the client has connected before. The first TLS handshake of a broker can take seconds.
+    client.leaders(writing.markers, Duration(60'000)).or_throw();
     producer.emplace(writing, ProducerOptions{topic, batch_bytes}, context, client);
   }
 
