@@ -165,7 +165,7 @@ def main():
     parser.add_argument("--cases", nargs="+", choices=CASES, default=list(CASES))
     parser.add_argument("--rate", type=int, default=1000, help="events a second")
     parser.add_argument("--seconds", type=int, default=20)
-    parser.add_argument("--warm-up", type=int, default=30, help="seconds whose events do not count; a new broker is slow")
+    parser.add_argument("--warm-up", type=int, default=70, help="seconds whose events do not count; a new JVM is slow")
     options = parser.parse_args()
     os.environ["WEIR"] = options.weir = options.weir or built_weir()
     sys.path.append(str(ROOT / "tests/sql"))
