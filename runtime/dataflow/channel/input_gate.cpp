@@ -1,29 +1,12 @@
 #include <weir/dataflow/input_gate.hpp>
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
 #include <weir/dataflow/fragments.hpp>
-#include <weir/dataflow/growing_files.hpp>
 
 namespace weir {
 namespace {
-
-/// Returns the watermark of a direct branch without active channels, which is that of its most advanced sending task.
-template <class Channels>
-EventTime idle_branch_watermark(const Channels& channels, std::uint32_t group) {
-  std::map<std::optional<std::uint32_t>, EventTime> senders;
-  for (const auto& channel : channels) {
-    if (channel.spec.shuffled_group != group) continue;
-    EventTime& least = senders.try_emplace(channel.spec.together, channel.watermark).first->second;
-    least = std::min(least, channel.watermark);
-  }
-  EventTime greatest = EventTime::min();
-  for (const auto& [sender, least] : senders) greatest = std::max(greatest, least);
-  return greatest;
-}
 
 bool passes_collected(const Element& element) {
   const auto* watermark = std::get_if<Watermark>(&element);
@@ -33,7 +16,7 @@ bool passes_collected(const Element& element) {
 }  // namespace
 
 InputGate::InputGate(std::vector<InputChannel> channels, Recorder recorder)
-    : channels_(channels.size()), recorder_(std::move(recorder)) {
+    : channels_(channels.size()), time_(channels), recorder_(std::move(recorder)) {
   for (std::size_t index = 0; index < channels.size(); ++index) {
     channels_[index].spec = channels[index];
     const bool feedback = channels[index].kind == InputChannel::Kind::Feedback;
@@ -43,8 +26,7 @@ InputGate::InputGate(std::vector<InputChannel> channels, Recorder recorder)
 }
 
 void InputGate::continue_from(const InputGate& before) {
-  joint_ = before.joint_;
-  idle_reported_ = before.idle_reported_;
+  time_.continue_from(before.time_);
   reported_ = before.reported_;
 }
 
@@ -69,7 +51,11 @@ void InputGate::enqueue(std::uint32_t index, Element element) {
     ++channel.queued_batches;
     if (channel.spec.kind == InputChannel::Kind::Feedback) ++feedback_batches_;
   }
-  if (channel.queue.size() > channel.restored && replaces(element, channel.queue.back())) channel.queue.pop_back();
+  if (channel.queue.size() > channel.restored && replaces(element, channel.queue.back())) {
+    if (ends_idleness(channel.queue.back())) time_.add_queued(index, -1);
+    channel.queue.pop_back();
+  }
+  if (ends_idleness(element)) time_.add_queued(index, 1);
   channel.queue.push_back(std::move(element));
 }
 
@@ -95,7 +81,7 @@ std::vector<std::uint32_t> InputGate::merge_fragments(GateEvent& taken, Span edg
   for (std::uint32_t step = 0; step < count && taken.batch->size() < most; ++step) {
     const std::uint32_t index = edge.first + (taken.channel - edge.first + step) % count;
     Channel& channel = channels_[index];
-    while (channel.queued_batches > 0 && is_batch(channel.queue.front()) && !blocked(channel) && channel.watermark <= horizon) {
+    while (channel.queued_batches > 0 && is_batch(channel.queue.front()) && !blocked(channel) && time_.of(index) <= horizon) {
       Element& front = channel.queue.front();
       if (is_packed(front)) front = take_batch(front);
       AnyBatch& fragment = *std::get<BatchPtr>(front);
@@ -195,7 +181,7 @@ std::optional<std::uint32_t> InputGate::choose(const Accepts& accepts) {
     // What is no batch costs nothing, and there may be one on every channel: not the time to compare them all.
     if (!next && restored_left_ == 0 && !is_batch(channel.queue.front())) return turn_ = index;
     if (!next) next = index;
-    else if (is_behind(channel, channels_[behind.value_or(*next)])) behind = index;
+    else if (is_behind(index, behind.value_or(*next))) behind = index;
     if (restored_left_ == 0 && yields_ == kMostYields) break;
   }
   if (!next) return {};
@@ -207,8 +193,8 @@ std::optional<std::uint32_t> InputGate::choose(const Accepts& accepts) {
 
 /// Whether a channel holds event time back compared with another one. One without watermarks holds back nothing that its
 /// turn would hasten.
-bool InputGate::is_behind(const Channel& channel, const Channel& other) {
-  return channel.watermark < other.watermark && channel.watermark > EventTime::min();
+bool InputGate::is_behind(std::uint32_t channel, std::uint32_t other) const {
+  return time_.of(channel) < time_.of(other) && time_.of(channel) > EventTime::min();
 }
 
 std::optional<GateEvent> InputGate::take(std::uint32_t index) {
@@ -235,22 +221,9 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
     event.batch = take_batch(element);
     return event;
   }
-  if (const auto* watermark = std::get_if<Watermark>(&element)) {
-    channel.idle = false;
-    channel.others.reset();
-    channel.listing = watermark->listing;
-    if (watermark->time == EventTime::max()) channel.at_end_of_time = true;
-    else channel.watermark = channel.may_fall ? watermark->time : std::max(channel.watermark, watermark->time);
-    const bool was_idle = std::exchange(idle_reported_, false);
-    auto event = update_watermark();
-    if (event) event->read_ns = watermark->read_ns;
-    if (event || !was_idle) return event;
-    event.emplace();
-    event->kind = GateEvent::Kind::Watermark;
-    event->time = may_fall_ ? joint_ : EventTime::min();
-    return event;
-  }
-  if (const auto* idle = std::get_if<Idle>(&element)) return become_idle(channel, *idle);
+  if (ends_idleness(element)) time_.add_queued(index, -1);
+  if (const auto* watermark = std::get_if<Watermark>(&element)) return time_.on_watermark(index, *watermark);
+  if (const auto* idle = std::get_if<Idle>(&element)) return time_.on_idle(index, *idle);
   if (const auto* barrier = std::get_if<Barrier>(&element)) return reach(index, *barrier);
   if (const auto* probe = std::get_if<Probe>(&element)) {
     channel.probes.push_back(*probe);
@@ -259,72 +232,22 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
   return end(index);
 }
 
-std::optional<GateEvent> InputGate::become_idle(Channel& channel, const Idle& idle) {
-  const bool is_news = channel.spec.one_to_one && idle.listing != channel.idle_listing;
-  channel.idle = true;
-  channel.idle_listing = idle.listing;
-  if (idle.listing.exists()) follow_others(channel);
-  std::optional<GateEvent> event = update_watermark();
-  if (!event && is_news && idle_reported_) event.emplace().kind = GateEvent::Kind::Idle;
-  return event;
-}
-
-/// The next listing of another task makes an idle channel active again. It then holds the watermark where the others are now. Otherwise
-/// tasks that list in turns might never all be up to date at the same moment. A combiner reports the oldest listing of its senders, which
-/// may never be up to date, so its channel moves to where the others were before that listing.
-void InputGate::follow_others(Channel& channel) {
-  if (channel.others && channel.idle_listing.time > channel.others->listing.time) {
-    channel.watermark = std::max(channel.watermark, channel.others->time);
-    channel.others.reset();
-  }
-  Watermark others{EventTime::max()};
-  const auto group = channel.spec.shuffled_group;
-  for (const Channel& other : channels_) {
-    others.listing.time = std::max(others.listing.time, other.listing.time);
-    if (group && other.spec.shuffled_group != group) continue;  // another branch may be ahead of this one's records
-    if (other.spec.keeps_time() && !other.idle && !other.at_end_of_time) others.time = std::min(others.time, other.watermark);
-  }
-  if (others.time == EventTime::max()) return;
-  if (is_idle(channel)) channel.watermark = std::max(channel.watermark, others.time);
-  else if (channel.may_fall && !channel.others) channel.others = others;
-}
-
-Listing InputGate::listing() const {
-  Listing newest;
-  for (const Channel& channel : channels_) {
-    if (!channel.spec.one_to_one || !channel.listing.exists()) continue;
-    if (!newest.exists() || channel.listing.time > newest.time) newest = channel.listing;
-  }
-  return newest;
-}
-
-/// A task without growing files covers by its names alone, so it must not stand for one that has found the same names and has such files.
-Listing InputGate::idle_listing() const {
-  const auto counts = [](const Channel& one) { return one.spec.one_to_one && one.idle && !one.ended && one.idle_listing.exists(); };
-  Listing oldest;
-  for (const Channel& channel : channels_) {
-    if (!counts(channel) || (oldest.exists() && channel.idle_listing.time >= oldest.time)) continue;
-    const std::uint32_t growing = with_growing_files(channel.idle_listing.fingerprint);
-    const auto may_grow = [&](const Channel& other) { return counts(other) && other.idle_listing.fingerprint == growing; };
-    if (may_grow(channel) || std::ranges::none_of(channels_, may_grow)) oldest = channel.idle_listing;
-  }
-  return oldest;
-}
-
 std::optional<GateEvent> InputGate::end(std::uint32_t index) {
   Channel& channel = channels_[index];
   channel.ended = true;
+  time_.on_end(index);
   if (channel.spec.kind == InputChannel::Kind::Feedback) return std::nullopt;
   --open_;
-  more_due_ = true;
+  probes_due_ = true;
   GateEvent event;
   event.kind = GateEvent::Kind::InputEnded;
   event.input = channel.spec.input;
   event.time = EventTime::max();
-  for (const Channel& other : channels_) {
+  for (std::uint32_t number = 0; number < channels_.size(); ++number) {
+    const Channel& other = channels_[number];
     if (other.spec.input != channel.spec.input || other.spec.kind == InputChannel::Kind::Feedback) continue;
     if (!other.ended) return report_due();
-    if (!other.at_end_of_time) event.time = std::min(event.time, other.watermark);
+    if (!time_.is_at_end_of_time(number)) event.time = std::min(event.time, time_.of(number));
   }
   return event;
 }
@@ -332,10 +255,10 @@ std::optional<GateEvent> InputGate::end(std::uint32_t index) {
 /// A channel that has ended no longer holds back barriers, watermarks and probes.
 std::optional<GateEvent> InputGate::report_due() {
   if (auto event = report_if_aligned()) return event;
-  if (!more_due_) return std::nullopt;
-  if (auto event = update_watermark()) return event;
+  if (auto event = time_.report_due()) return event;
+  if (!probes_due_) return std::nullopt;
   if (auto event = report_probe()) return event;
-  more_due_ = false;
+  probes_due_ = false;
   return std::nullopt;
 }
 
@@ -480,94 +403,6 @@ void InputGate::abandon(CheckpointId checkpoint) {
   for (Channel& channel : channels_) {
     if (channel.recording != 0 && channel.recording <= checkpoint) stop_recording(channel);
   }
-}
-
-/// One on which a watermark has come is back, also before that is taken.
-bool InputGate::is_idle(const Channel& channel) const {
-  if (!channel.idle || channel.ended || channel.at_end_of_time) return false;
-  if (std::any_of(channel.queue.begin(), channel.queue.end(), ends_idleness)) return false;
-  const auto is_covered = [&](const Channel& other) { return channel.idle_listing.covers(other.listing); };
-  return !channel.idle_listing.exists() || std::ranges::all_of(channels_, is_covered);
-}
-
-std::optional<std::pair<std::uint32_t, EventTime>> InputGate::holding() const {
-  // An idle channel counts all the same when one of those that it is idle with does not.
-  std::vector<std::uint32_t> awake;
-  std::set<std::uint32_t> counted_branches;  // direct branches that already take part in the minimum, by shuffled group
-  if (std::ranges::any_of(channels_, [this](const Channel& channel) { return is_idle(channel); })) {
-    for (const Channel& channel : channels_) {
-      if (!channel.spec.together || is_idle(channel)) continue;
-      if (awake.empty() || awake.back() != *channel.spec.together) awake.push_back(*channel.spec.together);
-      const auto group = channel.spec.shuffled_group;
-      if (group && !channel.at_end_of_time && counted_branches.insert(*group).second) awake.push_back(*group);
-    }
-  }
-  const auto is_awake = [&](std::optional<std::uint32_t> group) { return group && std::ranges::find(awake, *group) != awake.end(); };
-  std::optional<std::pair<std::uint32_t, EventTime>> lowest;
-  for (std::uint32_t index = 0; index < channels_.size(); ++index) {
-    const Channel& channel = channels_[index];
-    if (!channel.spec.keeps_time()) continue;
-    if (channel.at_end_of_time) continue;
-    EventTime watermark = channel.watermark;
-    if (is_idle(channel) && !is_awake(channel.spec.together)) {
-      const auto group = channel.spec.shuffled_group;
-      if (!group || !is_awake(group) || !counted_branches.insert(*group).second) continue;
-      watermark = idle_branch_watermark(channels_, *group);
-    }
-    // Of equals the last, since watermarks mostly come in turn: then it holds until all have come.
-    if (!lowest || watermark <= lowest->second) lowest = {index, watermark};
-  }
-  return lowest;
-}
-
-/// Whether what held the joint watermark still does, so that no other channel needs to be looked at. With many channels, whose watermarks
-/// come one by one, that is so for most.
-bool InputGate::still_held() const {
-  if (holder_ >= channels_.size()) return false;
-  const Channel& channel = channels_[holder_];
-  return channel.spec.keeps_time() && !channel.idle && !channel.at_end_of_time && !channel.ended && channel.watermark <= joint_;
-}
-
-std::optional<GateEvent> InputGate::update_watermark() {
-  if (!may_fall_ && still_held()) return std::nullopt;
-  const auto lowest = holding();
-  if (lowest) holder_ = lowest->first;
-  GateEvent event;
-  event.kind = GateEvent::Kind::Watermark;
-  event.time = lowest ? lowest->second : EventTime::min();
-  if (!lowest) {
-    more_due_ = true;
-    bool all_at_end = true;
-    // Channels that are idle together come to the same watermark. One that is behind has yet to wake, and to send its results.
-    std::map<std::uint32_t, EventTime> groups;
-    std::set<std::uint32_t> direct_branches;  // by shuffled group
-    for (const Channel& channel : channels_) {
-      if (!channel.spec.keeps_time()) continue;
-      all_at_end &= channel.at_end_of_time;
-      if (const auto group = channel.spec.shuffled_group) {
-        direct_branches.insert(*group);
-      } else if (channel.spec.together && !channel.at_end_of_time) {
-        EventTime& least = groups.try_emplace(*channel.spec.together, channel.watermark).first->second;
-        least = std::min(least, channel.watermark);
-      } else {
-        event.time = std::max(event.time, channel.watermark);
-      }
-    }
-    for (const std::uint32_t group : direct_branches) {
-      EventTime& least = groups.try_emplace(group, EventTime::max()).first->second;
-      least = std::min(least, idle_branch_watermark(channels_, group));
-    }
-    for (const auto& [group, least] : groups) event.time = std::max(event.time, least);
-    if (event.time <= joint_ && all_at_end) {
-      event.time = EventTime::max();
-    } else if (event.time <= joint_ && !std::exchange(idle_reported_, true)) {
-      event.kind = GateEvent::Kind::Idle;
-      return event;
-    }
-  }
-  if (may_fall_ && lowest ? event.time == joint_ : event.time <= joint_) return std::nullopt;
-  joint_ = event.time;
-  return event;
 }
 
 }  // namespace weir

@@ -14,13 +14,8 @@
 // Loops. Batches that come round go first: those from outside wait while any are queued, unless a barrier waits behind
 // them. So a loop takes in no more than it can hold. A probe is reported when every channel of the loop has brought it.
 //
-// Watermarks. The joint watermark is the least of the active channels'; it never goes back (I6). A channel is not active while it is
-// idle, and once it has reached the end of time. Of channels that are idle together none counts as idle while another one is back, or the
-// results of the task that is last to wake would be late behind the first one's watermark. When no channel is active the joint watermark is the greatest that any of them told,
-// whichever fell silent first; and when all have reached the end of time, so has the task. A channel that ended before that was
-// stopped: it holds its watermark, since the records that it still had will come when the job is resumed. Watermarks cost no credit, so
-// of two that are queued with nothing between them only the later is kept: what a slow task has queued is bounded by its batches and
-// barriers. An idle channel whose listing is out of date stays active: see Listing.
+// Watermarks (joint_watermark.hpp) cost no credit, so of two that are queued with nothing between them only the later is kept. What a slow
+// task has queued is therefore bounded by its batches and barriers.
 //
 // Turns. Channels take turns, but one that is behind in event time goes first: what the others bring would only wait for it, as state.
 // So sources that are not equally dense go through event time together, held back by their credit.
@@ -31,32 +26,9 @@
 #include <vector>
 
 #include <weir/base/fifo.hpp>
-#include <weir/dataflow/element.hpp>
-#include <weir/dataflow/input_channel.hpp>
+#include <weir/dataflow/joint_watermark.hpp>
 
 namespace weir {
-
-/// What the task must do next.
-struct GateEvent {
-  enum class Kind : std::uint8_t {
-    None,        // nothing that may be taken now
-    Batch,       // process `batch`, then grant credit to `channel`
-    Watermark,   // the joint watermark is now `time`; the least time says only that some channel is active again
-    Idle,        // no channel is active
-    Barrier,     // snapshot, then forward `barrier`
-    InputEnded,  // every channel of `input` has ended, none of them before `time`, and is drained
-    Probe,       // `probe` has arrived on all channels
-    Ended,       // every channel but those that close a loop has ended and is drained
-  };
-  Kind kind = Kind::None;
-  std::uint32_t channel = 0;
-  std::uint32_t input = 0;
-  BatchPtr batch;
-  EventTime time;
-  Barrier barrier;
-  Probe probe;
-  std::int64_t read_ns = 0;  // of the watermark that moved the joint one
-};
 
 class InputGate {
  public:
@@ -115,21 +87,21 @@ class InputGate {
   /// Forgets a checkpoint that was given up: unblocks its channels, stops recording.
   void abandon(CheckpointId checkpoint);
 
-  EventTime watermark() const { return joint_; }
+  EventTime watermark() const { return time_.time(); }
   /// The watermark of a group of senders (combiner.hpp) falls when one of them stops being idle. The first function makes the joint
   /// watermark do so, and the second one that of a channel.
-  void let_watermark_fall() { may_fall_ = true; }
-  void let_watermark_fall(std::uint32_t channel) { channels_[channel].may_fall = true; }
+  void let_watermark_fall() { time_.let_fall(); }
+  void let_watermark_fall(std::uint32_t channel) { time_.let_fall(channel); }
   /// Continues from a restored watermark.
-  void restore_watermark(EventTime time) { joint_ = time; }
+  void restore_watermark(EventTime time) { time_.restore(time); }
   /// Takes the place of a gate with other channels, all of them empty.
   void continue_from(const InputGate& before);
   /// The channel that holds the joint watermark back, and how far it is; empty when none is active.
-  std::optional<std::pair<std::uint32_t, EventTime>> holding() const;
+  std::optional<std::pair<std::uint32_t, EventTime>> holding() const { return time_.holding(); }
 
   /// The listings that the task's own watermarks and its idleness are based on: those of its one-to-one channels.
-  Listing listing() const;
-  Listing idle_listing() const;
+  Listing listing() const { return time_.listing(); }
+  Listing idle_listing() const { return time_.idle_listing(); }
 
   std::size_t channels() const { return channels_.size(); }
   std::size_t queued_batches(std::uint32_t channel) const { return channels_[channel].queued_batches; }
@@ -142,18 +114,10 @@ class InputGate {
     std::size_t queued_batches = 0;
     std::size_t restored = 0;                // elements at the front that restore() put there
     std::size_t dealt = 0;                   // of these, at the very front
-    EventTime watermark = EventTime::min();  // the last one before the end of time
-    bool may_fall = false;
-    bool at_end_of_time = false;
-    bool idle = false;
     bool ended = false;
     Fifo<Probe> probes;           // taken from the queue, not reported
     CheckpointId reached = 0;     // the latest barrier taken from the queue, or overtaken
     CheckpointId recording = 0;   // elements that arrive before this barrier are recorded
-
-    Listing listing;                  // of its last watermark
-    Listing idle_listing;             // while it is idle
-    std::optional<Watermark> others;  // where the other channels were when its idleness did not cover their newest listing
   };
 
   /// Where the last batch came from.
@@ -168,7 +132,7 @@ class InputGate {
   bool ready(const Channel& channel, const Accepts& accepts) const;
   bool has_repartitioned(std::uint32_t input) const;
   std::optional<std::uint32_t> choose(const Accepts& accepts);
-  static bool is_behind(const Channel& channel, const Channel& other);
+  bool is_behind(std::uint32_t channel, std::uint32_t other) const;
   std::optional<GateEvent> take(std::uint32_t index);
   std::optional<GateEvent> reach(std::uint32_t index, const Barrier& barrier);
   std::optional<GateEvent> end(std::uint32_t index);
@@ -176,29 +140,21 @@ class InputGate {
   std::optional<GateEvent> report_if_aligned();
   std::optional<GateEvent> report_probe();
   bool held_by_loop(const Channel& channel) const;
-  bool is_idle(const Channel& channel) const;
-  std::optional<GateEvent> become_idle(Channel& channel, const Idle& idle);
-  void follow_others(Channel& channel);
-  bool still_held() const;
-  std::optional<GateEvent> update_watermark();
   void start_recording(Channel& channel, std::uint32_t index, CheckpointId checkpoint);
   void complete(const Barrier& barrier);
   void stop_recording(Channel& channel);
 
   std::vector<Channel> channels_;
+  JointWatermark time_;
   Recorder recorder_;
   std::uint32_t turn_ = 0;
   std::uint32_t yields_ = 0;  // how often the channel whose turn it is has let one go first
   std::size_t open_ = 0;  // ordinary channels that have not ended
   std::size_t feedback_batches_ = 0;  // queued
-  bool may_fall_ = false;
   bool is_collecting_ = false;
   bool has_feedback_ = false;
   bool ended_reported_ = false;
-  bool more_due_ = false;  // not all is reported that follows from a channel's end, or from the last active one's silence
-  EventTime joint_ = EventTime::min();
-  std::uint32_t holder_ = 0;  // the channel that held the joint watermark when that was last looked for
-  bool idle_reported_ = false;
+  bool probes_due_ = false;  // a channel has ended that probes may have waited for
   std::optional<Barrier> alignment_;
   std::uint32_t aligned_ = 0;  // so many channels, from the first on, have brought its barrier or need not
   CheckpointId reported_ = 0;
