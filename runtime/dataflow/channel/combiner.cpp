@@ -20,7 +20,9 @@ CreditOptions combiner_credit(const JobSettings& settings) {
   return credit;
 }
 
-/// The receivers compare the listings of the groups, so these are passed on as by a task with one sender.
+/// The receivers compare the listings of the groups, so these are passed on as by a task with one sender. An idle sender does not
+/// learn of another group's newer listing, and need not: until its own group lists again, the group's watermark is based only on listings
+/// that the sender has covered, and the receivers cannot pass that watermark.
 std::vector<InputChannel> combiner_inputs(const CombinerShape& shape) {
   InputChannel channel{.one_to_one = true};
   if (shape.idle_together) channel.together = 0;
