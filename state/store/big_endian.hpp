@@ -1,7 +1,9 @@
 // LMDB orders keys by their bytes, so numbers in keys are written with the highest byte first.
 #pragma once
 
-#include <cstddef>
+#include <bit>
+#include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -17,12 +19,11 @@ void append_big_endian(std::string& bytes, Number number) {
 /// Reads a number from the front, which must be long enough, and removes it there.
 template <class Number>
 Number take_big_endian(std::string_view& bytes) {
-  Number number = 0;
-  for (std::size_t i = 0; i < sizeof(Number); ++i) {
-    number = static_cast<Number>(number << 8 | static_cast<unsigned char>(bytes[i]));
-  }
+  static_assert(std::endian::native == std::endian::little && sizeof(Number) <= sizeof(std::uint64_t));
+  std::uint64_t word = 0;
+  std::memcpy(&word, bytes.data(), sizeof(Number));
   bytes.remove_prefix(sizeof(Number));
-  return number;
+  return static_cast<Number>(__builtin_bswap64(word) >> (64 - 8 * sizeof(Number)));
 }
 
 }  // namespace weir
