@@ -30,6 +30,9 @@ WINDOWS = [
     "SELECT id, COUNT(DISTINCT k) OVER () FROM a",
     "SELECT id, RANK() OVER (PARTITION BY k ORDER BY x / 20) FROM a",
     "SELECT id, ROW_NUMBER() OVER (ORDER BY x DESC, id) FROM a",
+    "SELECT id, MAX(x) OVER w - MIN(y) OVER w + COUNT(d) OVER w FROM a WINDOW w AS (PARTITION BY k ORDER BY id ROWS 20 PRECEDING)",
+    "SELECT id, CAST(4 * MIN(d) OVER (ORDER BY id RANGE BETWEEN 2 FOLLOWING AND 3 FOLLOWING) AS BIGINT) FROM a",
+    "SELECT id, CAST(SUBSTR(MAX(s) OVER (ORDER BY id ROWS BETWEEN 9 PRECEDING AND 4 PRECEDING), 15) AS BIGINT) FROM a",
 ]
 MINI_BATCHES = "SET 'table.exec.mini-batch.enabled' = 'true'; SET 'table.exec.mini-batch.allow-latency' = '1 h';\n"
 

@@ -2,6 +2,7 @@
 // emitted for it; a row beyond the rank limit has none.
 //
 // After each batch, the ranges of rows that its changes can affect are recomputed, and the results that differ are emitted.
+#include <weir/rows/frame_extreme.hpp>
 #include <weir/rows/over_operators.hpp>
 
 #include <algorithm>
@@ -28,6 +29,16 @@ std::int64_t tile_of(std::int64_t position, std::int64_t rows, std::int64_t tile
 
 bool is_rank_from_first(const OverCall& call) { return call.kind >= OverCall::Kind::RowNumber && call.kind <= OverCall::Kind::DenseRank; }
 
+bool is_sliding_extreme(const OverCall& call, const OverFrame& frame) {
+  const AggregateKind kind = call.aggregate.kind;
+  return call.kind == OverCall::Kind::Aggregate && frame.from && (kind == AggregateKind::Min || kind == AggregateKind::Max);
+}
+
+std::vector<AggregateCall> accumulated_among(std::vector<OverCall> calls, const OverFrame& frame) {
+  std::erase_if(calls, [&](const OverCall& call) { return is_sliding_extreme(call, frame); });
+  return aggregates_among(calls);
+}
+
 class OverSorted final : public PartitionedOperator {
  public:
   OverSorted(const OverSpec& spec, const RowOrder& order)
@@ -36,7 +47,7 @@ class OverSorted final : public PartitionedOperator {
         limit_(spec.limit),
         frame_(spec.frame),
         calls_(spec.calls),
-        aggregates_(aggregates_among(calls_)),
+        aggregates_(accumulated_among(calls_, frame_)),
         functions_(aggregates_, partitioning().input->fields(), frame_.from ? RowType::Signs::Some : RowType::Signs::None),
         small_sums_(keeps_no_values(aggregates_, RowType::Signs::None)),
         sliding_(functions_.make()),
@@ -291,7 +302,7 @@ class OverSorted final : public PartitionedOperator {
       if (call.offset) extend(0, rows.size());
       else if (call.kind == OverCall::Kind::Shift) extend(frames.moved(first, call.number), frames.moved(end, call.number));
     }
-    if (!aggregates_.empty()) {
+    if (std::ranges::count(calls_, OverCall::Kind::Aggregate, &OverCall::kind) > 0) {
       Positions frame = frames.frame_of(first, rows.at(first));
       if (!frame_.from) {
         drop_prefixes_beyond(range.partition, frame.end);
@@ -314,13 +325,14 @@ class OverSorted final : public PartitionedOperator {
       if (!sums.empty()) aggregate(range, columns, sums);
       for (std::size_t index = 0; index < calls_.size(); ++index) {
         if (calls_[index].kind == OverCall::Kind::Shift) shift(range, calls_[index], columns, results[index]);
+        else if (is_sliding_extreme(calls_[index], frame_)) extreme(range, calls_[index], columns, results[index]);
         else if (calls_[index].kind != OverCall::Kind::Aggregate) rank(range, index, results[index]);
       }
     }
     functions_.collect_results(sums);
     auto sum = sums.begin();
     for (std::size_t index = 0; index < calls_.size(); ++index) {
-      if (calls_[index].kind == OverCall::Kind::Aggregate) results[index] = std::move(*sum++);
+      if (calls_[index].kind == OverCall::Kind::Aggregate && !is_sliding_extreme(calls_[index], frame_)) results[index] = std::move(*sum++);
     }
     const std::size_t count = results.front().size();
     packed_.assign(share(std::move(results)), count);
@@ -366,6 +378,15 @@ class OverSorted final : public PartitionedOperator {
     if (end > last.end) functions_.add(last.sums, columns, range.row_of(last.end), end - last.end);
     last.end = end;
     return last.sums;
+  }
+
+  void extreme(const RowRange& range, const OverCall& call, const Vectors& columns, Vector& out) const {
+    const OverFrames frames(sorted_, range.partition, frame_);
+    FrameExtreme best(call.aggregate, columns);
+    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
+      const Positions frame = frames.frame_of(position, loaded_[range.row_of(position)]);
+      best.append_result(range.row_of(frame.first), range.row_of(std::max(frame.first, frame.end)), out);
+    }
   }
 
   void shift(const RowRange& range, const OverCall& call, const Vectors& columns, Vector& out) const {
@@ -434,7 +455,7 @@ class OverSorted final : public PartitionedOperator {
   std::optional<SortColumn> measured_;
   std::vector<OverCall> calls_;
   Fields result_fields_;
-  std::vector<AggregateCall> aggregates_;
+  std::vector<AggregateCall> aggregates_;  // except those that FrameExtreme computes
   Accumulators functions_;
   bool small_sums_;
   bool has_one_result_ = false;    // the frame of each row is its whole partition
