@@ -86,6 +86,11 @@ FURTHER = [
         definitions="CREATE TABLE d (i INT, p INT) WITH ('connector' = 'http', 'format' = 'json', 'url' = 'SERVER/{short|longer}');",
         can_backfill=False,
     ),
+    Case(
+        "Join",
+        "SELECT a.k, b.w AS x FROM (SELECT k, MIN(v) AS v FROM t GROUP BY k) a JOIN t b ON a.k = b.k "
+        "WHERE {a.v IN (SELECT w FROM t WHERE k = 1)|TRUE} {|AND b.w IN (SELECT k FROM t)}",
+    ),
     Case("Join", "SELECT k, CASE WHEN v {|NOT} IN (SELECT {w|k} FROM t) THEN 1 ELSE 2 END AS x FROM t"),
     Case(
         "Unnest",

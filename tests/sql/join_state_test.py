@@ -66,6 +66,18 @@ class JoinState(ChangelogTest):
         plan = self.check([f"SELECT {query}" for query in joins])
         self.assertEqual((plan.count("star join on"), plan.count("left join on"), plan.count("in every task")), (4, 2, 1), plan)
 
+    def test_a_subquery_filters_an_updating_table_before_its_inner_joins(self):
+        is_early = {
+            "a JOIN b ON a.x = b.x JOIN c ON c.id = b.id WHERE b.y IN (SELECT x FROM c GROUP BY x HAVING SUM(k) > 0)": True,
+            "a JOIN b ON a.y = b.x LEFT JOIN c ON c.x = b.y WHERE EXISTS (SELECT 1 FROM e WHERE e.y = a.x)": True,
+            "a JOIN c ON a.id = c.id LEFT JOIN b ON a.x = b.x WHERE COALESCE(b.id, 1) IN (SELECT id FROM e)": False,
+            "a JOIN b ON a.k = b.id + 1 WHERE a.x / a.k IN (SELECT x FROM c)": False,
+            "e a JOIN b ON a.x = b.x WHERE a.y IN (SELECT x FROM c)": False,
+        }
+        plans = self.check([f"SELECT a.id, b.id FROM {joins}" for joins in is_early]).split("insert into")[1:]
+        found = [plan.index("<- semi join") > plan.index("<- join on") for plan in plans]
+        self.assertEqual(dict(zip(is_early, found, strict=True)), is_early)
+
     def enlarge_tables(self):
         """Rows without a key make the tables large, but are not stored."""
         for name, row in ("b", {"op": "c", "after": {}}), ("e", {}):

@@ -55,6 +55,11 @@ bool is_keyless_inner_join(const Relation& relation) {
   return join != nullptr && join->clause().type == JoinType::Inner && join->plan().keys.empty();
 }
 
+bool has_broadcast_hint(const Relation& relation) {
+  const Join* const join = as_regular_join(relation);
+  return join != nullptr && join->clause().is_broadcast;
+}
+
 bool is_costly_to_repeat(const Relation& relation) {
   if (const auto* scan = dynamic_cast<const Scan*>(&relation)) return !scan->table().reading.columnar;
   const Join* const join = as_regular_join(relation);
@@ -121,6 +126,8 @@ class JoinOrderer {
   }
 
   JoinTree choose_tree(const JoinGraph& graph, Relations leaves) {
+    if (!batch_ && ordering_.chooses_freely() && !any_joined(*graph.root, has_broadcast_hint))
+      return with_early_semi_joins(graph, connected_tree(graph));
     if (!batch_) return ordering_.reorders ? connected_tree(graph) : graph.written;
     for (const JoinPredicate& predicate : graph.predicates) {
       if (!std::has_single_bit(predicate.leaves) || graph.lone_attached(predicate.leaves) != nullptr) continue;

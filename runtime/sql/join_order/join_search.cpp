@@ -117,7 +117,39 @@ class SubsetSearch {
   std::vector<Entry> best_;  // for each subset of the forest
 };
 
+/// With a residual condition, the cost of a semi join grows faster than its input. With a TTL, the order decides which rows expire.
+bool filters_updating_leaf(const JoinGraph& graph, const JoinLeaf& attached) {
+  const Join& join = *attached.attached_by;
+  return join.clause().type == JoinType::Semi && join.plan().rest.empty() && join.plan().keeps_all_rows() &&
+         std::has_single_bit(attached.needs) && !graph.leaves[first_leaf_of(attached.needs)].relation->properties().append_only();
+}
+
+bool has_inner_join(const JoinGraph& graph, const JoinTree& tree) {
+  const auto is_attached = [&](const JoinTree& side) { return graph.lone_attached(side.leaves) != nullptr; };
+  const auto has_one = [&](const JoinTree& side) { return has_inner_join(graph, side); };
+  return !tree.is_leaf() && (std::ranges::none_of(tree.sides, is_attached) || std::ranges::any_of(tree.sides, has_one));
+}
+
+JoinTree attached_below_inner_joins(const JoinGraph& graph, JoinTree tree, LeafSet leaf) {
+  const auto admits = [&](const JoinTree& side) { return graph.can_join(side.leaves, leaf) && graph.respects_units(side.leaves | leaf); };
+  const auto side = std::ranges::find_if(tree.sides, admits);
+  if (side == tree.sides.end() || !has_inner_join(graph, tree)) return JoinTree::of(std::move(tree), {leaf});
+  *side = attached_below_inner_joins(graph, std::move(*side), leaf);
+  tree.leaves |= leaf;
+  return tree;
+}
+
 }  // namespace
+
+JoinTree with_early_semi_joins(const JoinGraph& graph, const JoinTree& tree) {
+  if (tree.is_leaf()) return tree;
+  JoinTree left = with_early_semi_joins(graph, tree.sides.front());
+  JoinTree right = with_early_semi_joins(graph, tree.sides.back());
+  const JoinLeaf* const attached = graph.lone_attached(right.leaves);
+  if (attached != nullptr && filters_updating_leaf(graph, *attached))
+    return attached_below_inner_joins(graph, std::move(left), right.leaves);
+  return JoinTree::of(std::move(left), std::move(right));
+}
 
 JoinTree connected_tree(const JoinGraph& graph) {
   const std::size_t crosses = cross_penalty(graph, graph.written);

@@ -30,7 +30,8 @@ StarShape shape_of_joins(std::span<const Join* const> joins) {
 bool is_selective(const Join& join) {
   return join.clause().type == JoinType::Inner && std::ranges::any_of(inputs_first({join.inputs().back()}), [](const RelationPtr& below) {
            const auto* calc = dynamic_cast<const Calc*>(below.get());
-           return calc != nullptr && !calc->condition().is_true();
+           const Join* const lower = as_regular_join(*below);
+           return (calc != nullptr && !calc->condition().is_true()) || (lower != nullptr && lower->clause().type == JoinType::Semi);
          });
 }
 
