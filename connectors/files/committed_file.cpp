@@ -97,8 +97,9 @@ void CommittedFile::start() {
   remove_leftovers();
   // A file that cannot be written is found out now.
   const auto bytes = files_.size(path_);
-  files_.open(path_, bytes.value_or(0));
+  files_.open_in_place(path_, bytes.value_or(0));
   if (!bytes) files_.remove(path_);
+  to_cut_ = bytes.value_or(0) > 0;
   state_->assign(1, {path_.string(), 0, 0, {}, compression});
   append(header_);  // also an empty one: a compressed file needs a member
 }
@@ -134,7 +135,7 @@ void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
                            " and cannot continue with " + std::string(name_of(*compression_)) + "; name another file");
   }
   const std::uint64_t bytes = files_.size(path_).value_or(0);
-  files_.open(path_, std::max(bytes, progress.bytes))->sync();  // a file that cannot be written, or is too short, is found out now
+  files_.open_in_place(path_, std::max(bytes, progress.bytes))->sync();  // a file that cannot be written, or is too short, is found out now
   to_cut_ = bytes > progress.bytes;
   remove_leftovers();
 }
@@ -208,6 +209,8 @@ bool CommittedFile::is_in(const std::filesystem::path& path, const StagedSegment
 void CommittedFile::publish(const std::filesystem::path& path, const StagedSegment& segment) {
   const std::filesystem::path staged = segment_path(path, segment);
   const std::uint64_t end = segment.begin + segment.bytes;
+  // A successor removes the segment before it writes beyond it. If the segment is found after this, later bytes are not a successor's.
+  const bool has_foreign_bytes = to_cut_ || files_.size(path).value_or(0) > end;
   if (files_.size(staged) != segment.bytes) {
     if (is_in(path, segment)) return;
     throw PermanentFailure("rows for " + path.string() + " are lost: it does not contain them before byte " + std::to_string(end) +
@@ -216,7 +219,7 @@ void CommittedFile::publish(const std::filesystem::path& path, const StagedSegme
                            "with --moved OLD=NEW");
   }
   const InputFile rows(staged.string());  // before truncating, since another attempt may publish the segment and remove it
-  const auto file = files_.open(path, segment.begin);
+  const auto file = has_foreign_bytes ? files_.open(path, segment.begin) : files_.open_in_place(path, segment.begin);
   append_and_sync(*file, rows, segment.bytes);
   if (segment.begin == 0) files_.sync_directory(directory_of(path));  // the file's name may be new
   files_.remove(staged);

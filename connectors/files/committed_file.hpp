@@ -8,7 +8,8 @@
 //   state     := FileProgress            where in FILE each segment that is not yet published belongs, and the last one that is
 //
 // before_snapshot: the open segment is synced, its name too, and put into state with its place in FILE.
-// on_complete:     each segment covered is copied to its place - FILE is cut there first -, FILE synced, the segment removed.
+// on_complete:     each segment covered is copied to its place, FILE synced, the segment removed. FILE is truncated there first
+//                  only if it has bytes of another run.
 // open, restored:  the segments in the state are published, since their checkpoint is complete. What follows in FILE is of a newer
 //                  checkpoint that is not continued; it is cut off when the first one is complete, so that a run that comes to
 //                  nothing costs nothing. All other segments of this and earlier attempts are leftovers and are removed.
@@ -18,7 +19,7 @@
 //                  a run that comes to nothing costs nothing. Whether it can be written is found out now.
 //
 // A process that was taken for dead and goes on for a moment writes to segments of its own attempt's name, which nobody reads, and
-// finds that those it would publish are gone.
+// finds that those it would publish are gone. If it was publishing one, it writes the same bytes to the same place as its successor.
 //
 // Publishing twice is the same as once, since a segment has one place; a segment that is gone is in FILE, since it is
 // removed only after FILE was synced. That nobody else's rows are in its place is seen by its last bytes. Needs room for what is

@@ -40,29 +40,37 @@ class RealFile final : public OutputFile {
   Descriptor descriptor_;
 };
 
+enum class LaterBytes : std::uint8_t { Kept, Truncated };
+
+std::unique_ptr<OutputFile> open_real_file(const std::filesystem::path& path, std::uint64_t length, LaterBytes rest) {
+  // Non-blocking, so that a pipe without a reader is refused below and not waited for.
+  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0666);
+  if (descriptor < 0) fail("write", path, errno);
+  auto file = std::make_unique<RealFile>(path, descriptor);
+  struct stat info{};
+  if (::fstat(descriptor, &info) != 0) fail("write", path, errno);
+  if (!S_ISREG(info.st_mode)) {
+    throw PermanentFailure("cannot write " + path.string() +
+                           ": it is not a regular file, so rows cannot be written to it exactly once; use Console");
+  }
+  const auto size = static_cast<std::uint64_t>(info.st_size);
+  if (size < length) {
+    throw PermanentFailure(path.string() + " was changed: it has " + std::to_string(size) + " bytes, of " + std::to_string(length) +
+                           " that were written; restore it or start over");
+  }
+  if (rest == LaterBytes::Truncated && size > length && ::ftruncate(descriptor, static_cast<off_t>(length)) != 0) fail("cut", path, errno);
+  if (::lseek(descriptor, static_cast<off_t>(length), SEEK_SET) < 0) fail("write", path, errno);
+  return file;
+}
+
 class RealFileSystem final : public FileSystem {
  public:
   std::unique_ptr<OutputFile> open(const std::filesystem::path& path,
                                    std::uint64_t length) override {
-    // Non-blocking, so that a pipe without a reader is refused below and not waited for.
-    const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0666);
-    if (descriptor < 0) fail("write", path, errno);
-    auto file = std::make_unique<RealFile>(path, descriptor);
-    struct stat info {};
-    if (::fstat(descriptor, &info) != 0) fail("write", path, errno);
-    if (!S_ISREG(info.st_mode)) {
-      throw PermanentFailure("cannot write " + path.string() +
-                             ": it is not a regular file, so rows cannot be written to it exactly once; use Console");
-    }
-    const auto size = static_cast<std::uint64_t>(info.st_size);
-    if (size < length) {
-      throw PermanentFailure(path.string() + " was changed: it has " + std::to_string(size) + " bytes, of " +
-                    std::to_string(length) + " that were written; restore it or start over");
-    }
-    if (size > length && ::ftruncate(descriptor, static_cast<off_t>(length)) != 0)
-      fail("cut", path, errno);
-    if (::lseek(descriptor, static_cast<off_t>(length), SEEK_SET) < 0) fail("write", path, errno);
-    return file;
+    return open_real_file(path, length, LaterBytes::Truncated);
+  }
+  std::unique_ptr<OutputFile> open_in_place(const std::filesystem::path& path, std::uint64_t offset) override {
+    return open_real_file(path, offset, LaterBytes::Kept);
   }
 
   std::optional<std::uint64_t> size(const std::filesystem::path& path) override {

@@ -44,6 +44,8 @@ class FileSystem {
                                                   Depth depth) = 0;
   /// Makes the names in a directory durable.
   virtual void sync_directory(const std::filesystem::path& directory) = 0;
+  /// Like open(), but what is appended overwrites the bytes from `offset` on, and later bytes stay. The default truncates them.
+  virtual std::unique_ptr<OutputFile> open_in_place(const std::filesystem::path& path, std::uint64_t offset) { return open(path, offset); }
 };
 
 class InputFile;

@@ -48,6 +48,7 @@ class CrashingFileSystem::File final : public OutputFile {
 
 void CrashingFileSystem::step(const std::string& what) {
   const std::uint64_t call = calls_++;
+  if (const auto pause = pauses_.extract(call)) pause.mapped()();
   if (crashed_) throw Crash{};
   if (call == crash_at_) {
     crashed_ = true;
@@ -58,12 +59,18 @@ void CrashingFileSystem::step(const std::string& what) {
 
 std::unique_ptr<OutputFile> CrashingFileSystem::open(const std::filesystem::path& path,
                                                      std::uint64_t length) {
+  auto file = open_in_place(path, length);
+  real_file_system().open(path, length);
+  return file;
+}
+
+std::unique_ptr<OutputFile> CrashingFileSystem::open_in_place(const std::filesystem::path& path, std::uint64_t offset) {
   step("write " + path.string());
   const bool made = !std::filesystem::exists(path);
   auto file = real_file_system().open(path, made ? 0 : std::filesystem::file_size(path));
   synced_.try_emplace(path, made ? "" : content(path));
   if (made) names_.push_back({directory_of(path), [path] { std::filesystem::remove(path); }});
-  file = real_file_system().open(path, length);
+  file = real_file_system().open_in_place(path, offset);
   return std::make_unique<File>(*this, path, std::move(file));
 }
 

@@ -33,6 +33,8 @@ class CrashingFileSystem final : public FileSystem {
   void crash_at(std::uint64_t call) { crash_at_ = call; }
   /// Makes that call fail as on a full disk instead; later ones work.
   void fail_at(std::uint64_t call) { fail_at_ = call; }
+  /// Calls the function before that call, as if the process were paused meanwhile.
+  void pause_at(std::uint64_t call, std::function<void()> meanwhile) { pauses_[call] = std::move(meanwhile); }
   std::uint64_t calls() const { return calls_; }
   bool crashed() const { return crashed_; }
   void lose_power();
@@ -41,6 +43,7 @@ class CrashingFileSystem final : public FileSystem {
 
   std::unique_ptr<OutputFile> open(const std::filesystem::path& path,
                                    std::uint64_t length) override;
+  std::unique_ptr<OutputFile> open_in_place(const std::filesystem::path& path, std::uint64_t offset) override;
   std::optional<std::uint64_t> size(const std::filesystem::path& path) override;
   void rename(const std::filesystem::path& from, const std::filesystem::path& to) override;
   void remove(const std::filesystem::path& path) override;
@@ -64,6 +67,7 @@ class CrashingFileSystem final : public FileSystem {
   std::uint64_t calls_ = 0;
   std::optional<std::uint64_t> crash_at_;
   std::optional<std::uint64_t> fail_at_;
+  std::map<std::uint64_t, std::function<void()>> pauses_;
   bool crashed_ = false;
   std::vector<NameChange> names_;
   std::map<std::filesystem::path, std::string>

@@ -387,6 +387,26 @@ TEST_CASE("what a dead attempt that comes back still does changes nothing") {
   CHECK(content(path) == expected(6));
 }
 
+TEST_CASE("an attempt that is paused within a commit does not remove the rows of its successor") {
+  for (std::uint64_t call = 0; call < 4; ++call) {
+    CAPTURE(call);
+    const TemporaryDirectory directory;
+    const auto path = directory / "out.csv";
+    CrashingFileSystem files;
+    auto paused = harness(path, {}, files, {3, 1});
+    push(paused, 0, 2);
+    const Snapshot covered = paused.snapshot();
+    files.pause_at(files.calls() + call, [&] {
+      auto successor = harness(path, {&covered}, real_file_system(), {3, 2});
+      push(successor, 2, 6);
+      (void)successor.snapshot();
+      successor.complete();
+    });
+    paused.complete();
+    CHECK(content(path) == expected(6));
+  }
+}
+
 TEST_CASE("a worker's sink and a program do not write one file, whoever comes first, but attempts at one job may overlap") {
   const TemporaryDirectory directory;
   const auto path = directory / "out.csv";
