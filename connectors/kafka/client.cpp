@@ -5,6 +5,8 @@
 #include <chrono>
 #include <span>
 
+#include <sys/prctl.h>
+
 #include <weir/base/clock.hpp>
 #include <weir/base/error_codes.hpp>
 #include <weir/kafka/library.hpp>
@@ -110,6 +112,19 @@ std::string plain(std::string reason) {
   return reason;
 }
 
+/// The main thread of librdkafka 2.0 rounds its sleep down to milliseconds and spins for the remainder, which costs 0.1 % of a core for
+/// each idle client. With a millisecond of timer slack, it usually sleeps until its timer is due.
+rd_kafka_resp_err_t set_timer_slack(rd_kafka_t*, rd_kafka_thread_type_t thread, const char*, void*) {
+  constexpr std::uint64_t kMainSlackNs = 1'000'000;
+  constexpr std::uint64_t kDefaultSlackNs = 50'000;  // of Linux; broker threads would otherwise inherit the main thread's slack
+  ::prctl(PR_SET_TIMERSLACK, thread == RD_KAFKA_THREAD_MAIN ? kMainSlackNs : kDefaultSlackNs);
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+rd_kafka_resp_err_t intercept_thread_starts(rd_kafka_t* client, const rd_kafka_conf_t*, void*, char*, std::size_t) {
+  return rd_kafka_interceptor_add_on_thread_start(client, "weir", set_timer_slack, nullptr);
+}
+
 }  // namespace
 
 void KafkaClient::Close::operator()(rd_kafka_s* client) const { rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); }
@@ -134,6 +149,7 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
   user_ = settings.value_of("sasl.username");
   password_ = settings.value_of("sasl.password");
   rd_kafka_conf_set_opaque(settings.get(), this);
+  rd_kafka_conf_interceptor_add_on_new(settings.get(), "weir", intercept_thread_starts, nullptr);
   rd_kafka_conf_set_error_cb(
       settings.get(), [](rd_kafka_t*, int code, const char* reason, void* self) { static_cast<KafkaClient*>(self)->note(code, reason); });
   if (!token_.empty()) {
