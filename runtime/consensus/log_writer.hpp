@@ -28,6 +28,7 @@ class LogWriter {
   const Vote& durable_vote() const { return durable_.vote; }
   std::uint64_t durable_index() const { return durable_.index; }
   bool is_durable(const StoredLog& log) const { return durable_.vote == log.vote && durable_.index == log.last_index(); }
+  bool is_writing() const { return pending_.has_value(); }
   /// Why the last write failed; empty if it succeeded.
   const std::string& failure() const { return status_.failure; }
   /// Has only the failure and the sync times.

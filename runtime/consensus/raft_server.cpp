@@ -215,6 +215,11 @@ void RaftServer::tick(std::uint64_t now_ms) {
   });
 }
 
+bool RaftServer::is_quiescent() const {
+  if (!running() || standing() != Standing::Leader || core_->members().size() != 1) return false;
+  return writer_.is_durable(core_->log()) && !writer_.is_writing() && writer_.failure().empty();
+}
+
 /// Empty if the proposal can be appended.
 std::string RaftServer::refusal_of(const Proposal& proposal) const {
   if (!running()) return stopped_;

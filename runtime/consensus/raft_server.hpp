@@ -62,8 +62,10 @@ class RaftServer {
   void write_through(std::function<void(DiskWrite)> disk) { disk_ = std::move(disk); }
   void written(std::uint64_t now_ms, const Result<Saved>& saved);
 
-  /// To be called once per heartbeat interval.
+  /// To be called once per heartbeat interval, unless the server is quiescent.
   void tick(std::uint64_t now_ms);
+  /// True for the leader of a log without other members once everything is on disk. It has no heartbeats to send and no timeouts to check.
+  bool is_quiescent() const;
   void receive(std::uint64_t now_ms, std::span<const std::byte> message);
   void propose(std::uint64_t now_ms, std::vector<Proposal> proposals);
   void change(std::uint64_t now_ms, VoterChange wanted);

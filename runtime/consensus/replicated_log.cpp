@@ -15,6 +15,8 @@ constexpr const char* kStopped = "the cluster's log was stopped";
 
 constexpr std::uint64_t kMessageOverhead = 64;  // bytes; what one costs beside its content
 
+constexpr int kQuiescentSlowdown = 20;  // of the ticks, which then only report the status
+
 void refuse(const Done& done, const std::string& why) {
   if (done) done({Fate::Refused, why});
 }
@@ -103,12 +105,14 @@ void ReplicatedLog::run(std::promise<Result<void>> started) {
 
 void ReplicatedLog::loop() {
   server_->write_through([this](DiskWrite work) { disk_.run([this, work = std::move(work)] { write(work); }); });
-  auto next_tick = std::chrono::steady_clock::now();
+  const auto interval = tick_interval(options_);
+  auto last_tick = std::chrono::steady_clock::now() - interval;
   while (server_->running()) {
+    const auto wake_at = last_tick + (server_->is_quiescent() ? kQuiescentSlowdown : 1) * interval;
     Work work;
     {
       std::unique_lock lock(mutex_);
-      woken_.wait_until(lock, next_tick, [&] { return state_ != State::Running || !waiting_.empty(); });
+      woken_.wait_until(lock, wake_at, [&] { return state_ != State::Running || !waiting_.empty(); });
       if (state_ != State::Running) return;
       work = std::exchange(waiting_, {});
     }
@@ -117,10 +121,10 @@ void ReplicatedLog::loop() {
     if (!work.proposals.empty()) server_->propose(now_ms(), std::move(work.proposals));
     if (work.written) server_->written(now_ms(), *work.written);
     if (work.successor) server_->step_down(now_ms(), *work.successor);
-    if (const auto now = std::chrono::steady_clock::now(); now >= next_tick) {
+    if (const auto now = std::chrono::steady_clock::now(); now >= last_tick + interval) {
       server_->tick(now_ms());
       if (server_->running()) observer_.report(server_->status());
-      next_tick = now + tick_interval(options_);
+      last_tick = now;
     }
     publish();
   }

@@ -50,6 +50,24 @@ TEST_CASE("a single voter leads and commits at once") {
   CHECK(commands(cluster[0]) == std::vector<std::string>{"alone"});
 }
 
+TEST_CASE("only a leader without other members is quiescent, and only while its log is on disk") {
+  LogCluster three(2);
+  three.make(3);
+  REQUIRE(three.run_until_even());
+  CHECK_FALSE(three[three.await_leader()].server->is_quiescent());
+
+  LogCluster one(1);
+  one.make(1);
+  RaftServer& server = *one[0].server;
+  CHECK(server.is_quiescent());
+  DiskWrite pending;
+  server.write_through([&](DiskWrite write) { pending = std::move(write); });
+  one.propose(0, "slow");
+  CHECK_FALSE(server.is_quiescent());
+  server.written(0, pending());
+  CHECK(server.is_quiescent());
+}
+
 TEST_CASE("three members apply the same commands in the same order") {
   LogCluster cluster(2);
   cluster.make(3);
