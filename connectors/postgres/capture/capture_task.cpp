@@ -14,6 +14,8 @@ namespace {
 
 constexpr Duration kOwnerOpensWithin{20};  // between two checks whether the owner of a slot has its name
 
+constexpr Lsn kWalSegmentBytes = Lsn{16} << 20;  // PostgreSQL's default; the server frees WAL in whole segments
+
 bool ends_transaction(const Captured& captured) {
   return std::holds_alternative<CaptureStep::Passed>(captured.step.what) ||
          std::holds_alternative<CaptureStep::CopyEnds>(captured.step.what);
@@ -122,6 +124,7 @@ ReadResult CaptureTask::read_steps(std::size_t most, const std::function<void(co
     if (feed_->caught_up()) committed_.reset();
     return feed_->wait();
   }
+  const Lsn segment = log_offset() / kWalSegmentBytes;
   for (; steps > 0; --steps) {
     const Captured& captured = *feed_->next();
     const CaptureStep& step = captured.step;
@@ -133,6 +136,8 @@ ReadResult CaptureTask::read_steps(std::size_t most, const std::function<void(co
       return ReadResult::store_position();
     if (std::holds_alternative<CaptureStep::CopyEnds>(step.what)) break;  // a table that starts now stores its position first
   }
+  // Only checkpoints advance the slot, which also retains the WAL of other tables.
+  if (log_offset() / kWalSegmentBytes != segment) context_->task_services().note_change();
   // While the source is behind, a table without records is not silent: the source is busy with others.
   if (!feed_->caught_up()) context_->forward({SplitEvent::Kind::Opened, split_, nullptr, SplitEvent::Input::OneSplit});
   if (!context_->checkpointed()) places_.confirmed = needed_from(*progress_);
