@@ -55,6 +55,12 @@ class Connectors(WeirTest):
                     pattern = "|".join(option["values"]) or DEFAULT_PATTERNS.get(option["type"], ".*")
                     self.assertRegex(option["default"], f"^({pattern})$", f"{name}: {option['key']}")
 
+    @unittest.skipUnless(has_module("postgres"), "needs the module for PostgreSQL")
+    def test_the_notice_of_an_ignored_flush_interval_names_the_alternative(self):
+        options = "'connector' = 'jdbc', 'url' = 'jdbc:postgresql://127.0.0.1:1/db', 'table-name' = 't', 'sink.buffer-flush.interval' = '0'"
+        printed = self.weir("sql", stdin=f"CREATE TABLE t (n INT) WITH ({options}); EXPLAIN INSERT INTO t VALUES (1);")
+        self.assertIn("unless 'execution.checkpointing.interval' is set\n", printed)
+
     def test_every_secret_is_masked(self):
         prefixes = {table["name"]: f"value.{table['name']}." for table in self.listing["formats"]}
         keys = {prefixes.get(name, "") + each["key"] for name, table in self.tables.items() for each in table["options"] if each["secret"]}

@@ -84,7 +84,8 @@ OptionTable parse_table(const TableText& text, const std::vector<TableText>& all
     const std::string_view word = take_until(rest, " ");
     if (word == "ignored" || word == "unsupported") {
       const OptionType type = word == "ignored" ? OptionType::Ignored : OptionType::Unsupported;
-      while (!rest.empty()) table.rules.push_back(rule_with_keys(take_until(rest, " "), type));
+      for (std::string_view keys = take_until(rest, " | "); !keys.empty();)
+        table.rules.emplace_back(rule_with_keys(take_until(keys, " "), type)).description = rest;
     } else if (word == "include" || word == "conditional") {
       const std::string_view name = take_until(rest, " ");
       const auto found = std::ranges::find_if(

@@ -5,7 +5,7 @@
 //   file    := (heading line*)*                           empty lines and lines that start with "#" are skipped
 //   heading := "[" ("connector" | "format" | "group") name "]" sentence
 //   line    := keys "|" type "|" default "|" sentence
-//            | "ignored" keys+                            options that only tune Flink; they give a notice
+//            | "ignored" keys+ ("|" notice)?              options that only tune Flink; they give a notice, which follows "option 'KEY'"
 //            | "unsupported" keys+                        options that would change results; they are errors
 //            | "include" group prefix?                    the options of a group, with the prefix before each key
 //            | "conditional" group prefix?                the same for the manual; TableConnector::options() adds them where they apply

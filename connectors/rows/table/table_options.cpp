@@ -45,7 +45,8 @@ std::string advice_on_key(std::string_view key, const OptionRules& rules) {
 }
 
 std::string why_ignored(std::string_view key, const OptionRule& rule, const OptionRules& rules) {
-  return rule.description.empty() ? "only tunes Flink, and is ignored" : rule.description + advice_on_key(key, rules);
+  if (rule.description.empty()) return "only tunes Flink, and is ignored";
+  return rule.key.ends_with('*') ? rule.description + advice_on_key(key, rules) : rule.description;
 }
 
 struct Unit {
