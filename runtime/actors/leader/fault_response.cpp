@@ -65,7 +65,7 @@ void FaultResponse::observe(const JobEffect& effect) {
 
 void FaultResponse::on_figures(ClusterNodeId from, const wire::Figures& figures) {
   heard_[from] = job_.now();
-  for (const wire::TaskFigures& task : figures.tasks) blocked_.observe(from, task);
+  for (const wire::TaskFigures& task : figures.tasks) blocked_.observe(from, task, job_.now());
 }
 
 void FaultResponse::on_storing_failed(const wire::StoringFailed& failed) {

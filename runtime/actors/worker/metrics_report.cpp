@@ -12,11 +12,6 @@ Duration ReportPace::after(const std::vector<wire::TaskFigures>& tasks) {
   std::uint64_t records = 0;
   for (const wire::TaskFigures& task : tasks) records += task.records_in + task.records_read + task.records_written;
   idle_reports_ = std::exchange(records_, records) == records && !tasks.empty() ? idle_reports_ + 1 : 0;
-  // The leader measures a wait for disk space by counting reports.
-  const auto lacks_space = [](const auto& task) {
-    return std::ranges::any_of(task.chain, [](const auto& op) { return !op.full_disk.empty(); });
-  };
-  if (std::ranges::any_of(tasks, lacks_space)) return kShortest;
   return idle_reports_ >= kReportsUntilIdle ? kLongest : std::clamp<Duration>(kPerTask * std::ssize(tasks), kShortest, kLongest);
 }
 

@@ -37,15 +37,15 @@ void LocalErrors::on_checkpoint(ProcessingTime now) {
   if (nodes_.size() <= 1) retries_ = 0;
 }
 
-void BlockedTasks::observe(ClusterNodeId node, const wire::TaskFigures& task) {
+void BlockedTasks::observe(ClusterNodeId node, const wire::TaskFigures& task, ProcessingTime now) {
   std::uint64_t disk_ns = 0;
   for (const auto& op : task.chain) disk_ns += op.time.disk_ns;
   Run& run = tasks_[task.task];
-  constexpr Duration kReportInterval{500};
   const bool lacks_space = std::ranges::any_of(task.chain, [](const auto& op) { return !op.full_disk.empty(); });
-  const Duration paused = lacks_space ? run.blocked + kReportInterval : Duration(0);
+  const ProcessingTime full_since = lacks_space && run.node == node ? run.full_since.value_or(now) : now;
   if (run.node != node || run.busy_ns != task.busy_ns || disk_ns < run.disk_ns) run = {node, task.busy_ns, disk_ns};
-  run.blocked = std::max(paused, std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(disk_ns - run.disk_ns)));
+  run.full_since = lacks_space ? std::optional(full_since) : std::nullopt;
+  run.blocked = std::max(now - full_since, std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(disk_ns - run.disk_ns)));
   longest_ = std::max(longest_, run.blocked);
 }
 

@@ -51,7 +51,7 @@ class LocalErrors {
 /// file server or the job is the cause. The deadline doubles after each verdict, so a job whose writes are slow everywhere stops moving.
 class BlockedTasks {
  public:
-  void observe(ClusterNodeId node, const wire::TaskFigures& task);
+  void observe(ClusterNodeId node, const wire::TaskFigures& task, ProcessingTime now);
   std::optional<ClusterNodeId> take_verdict();
   void restart() { tasks_.clear(); }
   /// Restores the first deadline after a series of checkpoints without blocked tasks.
@@ -65,6 +65,7 @@ class BlockedTasks {
     std::uint64_t busy_ns = 0;  // changes when a run of the task ends
     std::uint64_t disk_ns = 0;  // at that time
     Duration blocked{0};
+    std::optional<ProcessingTime> full_since = {};  // the first of the consecutive reports of a full disk
   };
 
   std::map<std::uint32_t, Run> tasks_;

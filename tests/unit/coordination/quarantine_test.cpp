@@ -180,7 +180,7 @@ TEST_CASE("a task that is blocked in a file operation is blamed on its node, unl
         figures.task = node;
         figures.busy_ns = second * runs_per_report;
         figures.chain.emplace_back().time.disk_ns = blocked.contains(node) ? second * 1'000'000'000 : 0;
-        tasks.observe(node, figures);
+        tasks.observe(node, figures, ProcessingTime() + std::chrono::seconds(second));
       }
     }
     return tasks.take_verdict().value_or(0);
@@ -188,6 +188,21 @@ TEST_CASE("a task that is blocked in a file operation is blamed on its node, unl
   CHECK(verdict({2}, 0) == 2);
   CHECK(verdict({2}, 1) == 0);
   CHECK(verdict({1, 2}, 0) == 0);
+}
+
+TEST_CASE("a wait for disk space is measured in time, however often it is reported") {
+  BlockedTasks tasks;
+  const auto verdict = [&](Duration time, const std::string& full_disk) {
+    wire::TaskFigures figures;
+    figures.busy_ns = static_cast<std::uint64_t>(time.count());
+    figures.chain.emplace_back().full_disk = full_disk;
+    tasks.observe(2, figures, ProcessingTime() + time);
+    return tasks.take_verdict().value_or(0);
+  };
+  for (Duration time = 0s; time < 12s; time += 100ms) CHECK(verdict(time, "/data") == 0);
+  CHECK(verdict(12s, "") == 0);
+  CHECK(verdict(13s, "/data") == 0);
+  CHECK(verdict(25s, "/data") == 2);
 }
 
 TEST_CASE("a store's deadline counts the time without progress, and doubles when it expires") {
