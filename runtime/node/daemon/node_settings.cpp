@@ -58,15 +58,16 @@ NodeSetting path(std::string key, std::string takes, std::string help, Member<st
       [](const std::filesystem::path& value) { return value.string(); });
 }
 
+Result<Duration> parse_time_setting(const std::string& text, Duration least) {
+  auto duration = parse_duration(text);
+  if (duration && *duration < least) return Error{least.count() > 0 ? "it must be longer than 0" : "it must not be negative"};
+  return duration;
+}
+
 NodeSetting time(std::string key, std::string help, Member<Duration> member, Duration least = Duration(1)) {
   return setting<Duration>(
       std::move(key), "TIME", std::move(help), std::move(member),
-      [least](const std::string& text) -> Result<Duration> {
-        auto duration = parse_duration(text);
-        if (duration && *duration < least) return Error{least.count() > 0 ? "it must be longer than 0" : "it must not be negative"};
-        return duration;
-      },
-      [](Duration value) { return to_text(value); });
+      [least](const std::string& text) { return parse_time_setting(text, least); }, [](Duration value) { return to_text(value); });
 }
 
 NodeSetting time_or_auto(std::string key, std::string help, Member<std::optional<Duration>> member) {
@@ -74,9 +75,8 @@ NodeSetting time_or_auto(std::string key, std::string help, Member<std::optional
       std::move(key), "TIME", std::move(help), std::move(member),
       [](const std::string& text) -> Result<std::optional<Duration>> {
         if (text == "auto") return std::optional<Duration>();
-        const auto duration = parse_duration(text);
+        const auto duration = parse_time_setting(text, Duration(1));
         if (!duration) return duration.error();
-        if (*duration <= Duration(0)) return Error{"it must be longer than 0"};
         return std::optional(*duration);
       },
       [](std::optional<Duration> value) { return value ? to_text(*value) : "auto"; });
