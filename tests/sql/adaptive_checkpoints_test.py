@@ -1,28 +1,56 @@
-"""A job whose checkpoints follow the work, and whose interval is too long to help."""
+"""Jobs whose checkpoints follow the work."""
 
 import json
 import unittest
 import urllib.request
 
 from nodes import ClusterTest
+from shop import TOTALS
+
+BUSY = "CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50'); TABLE ticks;"
 
 
 class AdaptiveCheckpoints(ClusterTest):
     work = ()
 
-    def test_a_view_shows_new_rows_also_under_the_next_leader(self):
-        self.start_nodes(3, each=[("--slots", "0"), (), ()])
-        self.weir("submit", self.script("sold.sql", "CREATE MATERIALIZED VIEW sold AS SELECT COUNT(*) AS n FROM sales;"))
-        self.weir("cancel", "sold", "--wait")
-        body = {"bundle": self.job("sold")["bundle"], "checkpoint_interval_ms": 3_600_000, "adaptive_checkpoints": True}
+    def submit_adaptive(self, statements, interval_ms):
+        """Starts job 2. Only the API can set the interval of adaptive checkpoints, and job 1 provides the bundle for it."""
+        self.weir("submit", self.script("adaptive.sql", statements))
+        self.weir("cancel", "1", "--wait")
+        body = {"bundle": self.job("1")["bundle"], "checkpoint_interval_ms": interval_ms, "adaptive_checkpoints": True}
         url = f"http://{self.environment['WEIR_NODE'].partition(',')[0]}/api/v1/jobs"
         request = urllib.request.Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"})
         urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request).close()
+
+    def newest_checkpoint(self, job):
+        return self.job(job).get("newest_checkpoint", {}).get("id", 0)
+
+    def test_a_view_shows_new_rows_also_under_the_next_leader(self):
+        """The interval is too long to publish the rows."""
+        self.start_nodes(3, each=[("--slots", "0"), (), ()])
+        self.submit_adaptive("CREATE MATERIALIZED VIEW sold AS SELECT COUNT(*) AS n FROM sales;", 3_600_000)
         for step in range(4):
             if step == 2:
                 self.nodes[0].terminate()
             self.sell()
             self.wait_until(lambda: self.queried_rows("SELECT n FROM sold") == [[str(200 * self.files)]], "the count")
+
+    def test_a_job_with_a_file_sink_becomes_idle_and_publishes_later_rows(self):
+        def is_idle():
+            """Whether the job takes no checkpoint while a busy job with the same interval takes eight."""
+            before, wanted = self.newest_checkpoint("2"), self.newest_checkpoint("busy") + 8
+            self.wait_until(lambda: self.newest_checkpoint("busy") >= wanted, "the checkpoints of the busy job")
+            return self.newest_checkpoint("2") == before and "in_progress" not in self.weir("checkpoints", "2", "--json")
+
+        self.start_nodes(1, "--slots", "4")
+        self.submit_adaptive(TOTALS, 100)
+        self.weir("submit", self.script("busy.sql", BUSY), "--parallelism", "1", "--checkpoint-interval", "100ms")
+        self.sell()
+        self.wait_for_totals()
+        self.wait_until(is_idle, "the end of the checkpoints")
+        self.assertTrue(is_idle(), "the checkpoints have only become less frequent")
+        self.sell()
+        self.wait_for_totals()
 
 
 if __name__ == "__main__":
