@@ -126,11 +126,15 @@ class InS3(InStore, ScriptTest, ClusterTest):
         return f"s3a://shop/{name}", {"s3.endpoint": endpoint, "s3.access-key": "weir", "fs.s3a.secret.key": "sesame"}
 
     def test_kills_at_any_request_and_lost_disks_repeat_no_row(self):
+        def has_stalled():
+            self.click(5)  # an idle job makes too few requests
+            return not self.relay.flowing.is_set()
+
         for _ in range(25):
             self.click()
             self.relay.stalls_at = self.relay.transfers + self.chance.randrange(10, 200)
             job = self.launch(*LOCAL, "--resume", "--publish-after", "upload", "--state", self.chance.choice(["memory", "disk"]))
-            self.wait_for(job, lambda: not self.relay.flowing.is_set(), "the request")
+            self.wait_for(job, has_stalled, "the request")
             self.kill(job)
             self.relay.flowing.set()
             if self.chance.random() < 0.5:

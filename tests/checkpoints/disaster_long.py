@@ -220,7 +220,12 @@ class InDirectory(DisasterTest):
         def await_log(name, *ids):
             self.wait_until(lambda: database.run(f"TABLE {name}_log ORDER BY id") == list(map(str, ids)), f"{ids} in {name}")
 
+        def has_checkpoint_after(checkpoint):
+            database.run("INSERT INTO unrelated VALUES (1)")  # advances the source's position, so that the job does not become idle
+            return self.state_of(1)["newest_checkpoint"]["id"] > checkpoint
+
         database = Database()
+        database.run("CREATE TABLE unrelated (id int)")
         database.run("""CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS
                         $$BEGIN EXECUTE format('INSERT INTO %I VALUES ($1)', TG_ARGV[0]) USING NEW.id; RETURN NEW; END$$""")
         self.environment["SHOP_PASSWORD"] = PASSWORD
@@ -234,7 +239,7 @@ class InDirectory(DisasterTest):
         (position,) = database.run("INSERT INTO eager VALUES (2); INSERT INTO careful VALUES (2); SELECT pg_current_wal_lsn()")
         await_log("eager", 1, 2)
         newest = self.state_of(1)["newest_checkpoint"]["id"]
-        self.wait_until(lambda: self.state_of(1)["newest_checkpoint"]["id"] > newest + 15, "more checkpoints")
+        self.wait_until(lambda: has_checkpoint_after(newest + 15), "more checkpoints")
         confirmed = f"SELECT slot_name FROM pg_replication_slots WHERE confirmed_flush_lsn >= '{position}'"
         self.assertEqual(database.run(confirmed), [])
         self.restore_after_outage()

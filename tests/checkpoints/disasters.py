@@ -82,15 +82,16 @@ class DisasterTest(CatalogTest):
     def upload_of(self, job):
         return self.state_of(job).get("upload", {})
 
-    def await_upload(self, job):
-        """Waits for a checkpoint that begins after this call."""
-        self.wait_until(lambda: "newest_checkpoint" in self.state_of(job), "a checkpoint")
-        newest = self.state_of(job)["newest_checkpoint"]["id"]
-        self.wait_until(lambda: self.upload_of(job).get("checkpoint", 0) > newest + 1, "the upload")
+    def await_upload(self, *jobs):
+        """Waits until each job has uploaded a checkpoint that begins after this call.
+
+        Pass all jobs at once. Idle jobs take checkpoints less and less often, so each further call waits about twice as long."""
+        self.wait_until(lambda: all("newest_checkpoint" in self.state_of(job) for job in jobs), "a checkpoint")
+        newest = {job: self.state_of(job)["newest_checkpoint"]["id"] for job in jobs}
+        self.wait_until(lambda: all(self.upload_of(job).get("checkpoint", 0) > newest[job] + 1 for job in jobs), "the upload")
 
     def begin_outage(self, *jobs):
-        for job in jobs:
-            self.await_upload(job)
+        self.await_upload(*jobs)
         self.set_outage(True)
         self.wait_until(lambda: all("error" in self.upload_of(job) for job in jobs), "the error")
 

@@ -38,8 +38,8 @@ class CountingJob:
             options += ["--checkpoint-dir", self.url]
         return self.start("sql", "job.sql", *options, *words)
 
-    def click(self):
-        ids = [self.chance.randrange(300) for _ in range(200)]
+    def click(self, count=200):
+        ids = [self.chance.randrange(300) for _ in range(count)]
         self.clicks.update(ids)
         (self.folder / "new").write_text("".join(f"{each}\n" for each in ids))
         (self.folder / "new").rename(self.folder / f"in/{self.clicks.total():06}")
