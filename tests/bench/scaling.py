@@ -27,6 +27,7 @@ LATEST = "(SELECT MOD(n, {rows} / 2) AS k, MAX(n) AS v FROM t GROUP BY MOD(n, {r
 # Each query with its result for a number of rows.
 QUERIES = {
     "range join": (f"COUNT(*) FROM t JOIN {TENS} ON n BETWEEN m - 9 AND m", lambda rows: rows),
+    "distance join": (f"COUNT(*) FROM t JOIN {TENS} ON ABS(n - m) <= 1", lambda rows: rows // 10 * 3 - 1),
     "OR join": (f"COUNT(*) FROM t JOIN {TENS} ON n = m OR n = m - 1", lambda rows: rows // 5),
     "changing bound": ("COUNT(*) FROM t WHERE n > (SELECT AVG(n) FROM t)", lambda rows: rows // 2),
     "changing rates": (f"SUM(rate) FROM t JOIN {RATES} ON MOD(n, 10) = k", lambda rows: rows * (rows - 450)),

@@ -17,6 +17,13 @@ CONDITIONS = [
     "a.x > b.x + 950",
     "b.k <> 0 AND a.x > 990 + b.x / b.k",
     "a.x = b.y",
+    "ABS(a.x - b.y) <= 2",
+    "0.6 > ABS(b.d - a.x)",
+    "a.x * 0.25 - b.x BETWEEN -3.5 AND -2",
+    "a.x > b.x AND a.x - b.x < 3",
+    "a.x >= b.x AND (a.x < b.y OR b.y IS NULL)",
+    "a.s = b.s OR b.id = 7 OR a.id = 9",
+    "SUBSTR(a.s, 15) LIKE REPLACE(SUBSTR(b.s, 15), '7', '_') || '%'",
 ]
 BOUNDS = [
     "SELECT id, k FROM a WHERE x > (SELECT AVG(d) FROM b)",
@@ -61,6 +68,22 @@ class Updating(ChangelogTest):
 
     def test_range_joins_in_batch_mode(self):
         self.check_joins(0, 0, "SET 'execution.runtime-mode' = 'batch';\n")
+
+    def test_the_index_finds_differences_that_are_truncated_or_wrap_around(self):
+        def wrapped(number):
+            return (number + 2**31) % 2**32 - 2**31
+
+        numbers = [wrapped(self.chance.choice([0, 1_800_000_000, 2**31]) + self.chance.randint(-3000, 3000)) for _ in range(600)]
+        self.add_table("a", [{"id": i, "x": x} for i, x in enumerate(numbers)], "json")
+        times = "TO_TIMESTAMP_LTZ(b.x, 0), TO_TIMESTAMP_LTZ(a.x, 0)"
+        tests = {
+            "ABS(CAST(a.x AS INT) - CAST(b.x AS INT)) < 60": lambda difference: wrapped(abs(wrapped(difference))) < 60,
+            f"TIMESTAMPDIFF(SECOND, {times}) BETWEEN 1 AND 90": lambda difference: 1 <= wrapped(difference) <= 90,
+            f"TIMESTAMPDIFF(MINUTE, {times}) = 0": lambda difference: abs(difference) < 60,
+        }
+        pairs = [((i, k), x - y) for i, x in enumerate(numbers) for k, y in enumerate(numbers)]
+        results = {f"SELECT a.id, b.id FROM a, a b WHERE {on}": [ids for ids, gap in pairs if holds(gap)] for on, holds in tests.items()}
+        self.check(list(results), results=results)
 
     def test_windows_and_percentiles(self):
         self.add_random_table("a", 400)

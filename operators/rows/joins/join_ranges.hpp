@@ -10,42 +10,10 @@
 
 #include <optional>
 
-#include <weir/rows/evaluator.hpp>
 #include <weir/rows/join_spec.hpp>
+#include <weir/rows/range_ends.hpp>
 
 namespace weir::rows {
-
-/// Both ends are included. They are the values of any type, mapped to integers in their order.
-struct JoinInterval {
-  static constexpr Int128 kHighest = ((Int128{1} << 126U) - 1) * 2 + 1;
-
-  Int128 low = -kHighest - 1;
-  Int128 high = kHighest;
-};
-
-/// Computes the intervals of one side's rows. Not thread-safe.
-class RangeEnds {
- public:
-  struct End {
-    Expression value;  // of the side's own columns
-    bool is_excluded = false;
-    bool is_hashed = false;  // it is only compared for equality
-  };
-
-  RangeEnds(std::optional<End> low, std::optional<End> high);
-  void open(const OperatorContext& task) { evaluator_.open(task); }
-
-  /// Throws PermanentFailure as an Evaluator does.
-  void assign(const Vectors& columns, std::size_t size) { values_ = evaluator_.evaluate(columns, size); }
-  /// Empty if an end is NULL, so that the row matches nothing.
-  std::optional<JoinInterval> of(std::size_t row) const;
-
- private:
-  std::optional<End> low_;
-  std::optional<End> high_;
-  Evaluator evaluator_;
-  Vectors values_;
-};
 
 struct JoinRanges {
   struct Alternative {
