@@ -10,6 +10,8 @@
 
 namespace weir {
 
+inline constexpr std::size_t kLargestMiniBatch = 1 << 16;  // records; more would not fit into a core's cache
+
 /// What a user may set. Without it, the task adapts both to the load.
 struct MiniBatchLimits {
   Duration latency{0};
@@ -23,6 +25,8 @@ struct MiniBatchInput {
   /// Whether the record at this index should be processed together with the one before it.
   bool (*continues)(const AnyBatch&, std::size_t) = nullptr;
   std::optional<MiniBatchLimits> limits = {};
+  /// Returns the number of records that the operator needs in one call to be efficient, however long that call takes.
+  std::function<std::size_t()> wanted_records = {};
 };
 
 }  // namespace weir

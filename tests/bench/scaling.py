@@ -35,6 +35,7 @@ QUERIES = {
     "percentile": ("CAST(PERCENTILE(MOD(n * 7919, {rows}) + 1, 0.5) AS BIGINT) FROM t", lambda rows: rows // 2),
     "partition MAX": ("SUM(m) FROM (SELECT MAX(MOD(n, 1000)) OVER () AS m FROM t)", lambda rows: 999 * rows),
     "ARRAY_AGG": (f"SUM(CARDINALITY(a)) FROM (SELECT ARRAY_AGG(v) AS a FROM {LATEST} GROUP BY MOD(k, 20))", lambda rows: rows // 2),
+    "partition AVG": (f"COUNT(*) FROM (SELECT v, AVG(v) OVER () AS a FROM {LATEST}) WHERE v > a", lambda rows: rows // 4),
     "sliding MAX": (f"MAX(m) FROM (SELECT MAX(v) OVER (ORDER BY k ROWS 100 PRECEDING) AS m FROM {LATEST})", lambda rows: rows),
 }
 STATES = {"memory": ["memory"], "disk": ["disk"], "spilled": ["disk", "--state-memory", "1MiB"]}

@@ -82,7 +82,13 @@ MiniBatchInput consolidated_input(std::uint32_t input, ColumnList key) {
 }
 
 OperatorFactory with_mini_batches(OperatorFactory make, std::vector<MiniBatchInput> inputs) {
-  return [make = std::move(make), inputs = std::move(inputs)] { return std::make_unique<MiniBatchedOperator>(make(), inputs); };
+  return [make = std::move(make), inputs = std::move(inputs)] {
+    std::unique_ptr<Operator> inner = make();
+    std::vector<MiniBatchInput> own = inputs;
+    if (const auto* advice = dynamic_cast<const BatchSizeAdvice*>(inner.get()))
+      own.front().wanted_records = [advice] { return advice->wanted_records(); };
+    return std::make_unique<MiniBatchedOperator>(std::move(inner), std::move(own));
+  };
 }
 
 }  // namespace weir::rows

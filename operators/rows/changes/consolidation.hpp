@@ -12,6 +12,13 @@ namespace weir::rows {
 /// the rows, or one of them might have two rows in between.
 MiniBatchInput consolidated_input(std::uint32_t input, ColumnList key);
 
+/// An operator that knows its best batch size implements this; see MiniBatchInput::wanted_records.
+class BatchSizeAdvice {
+ public:
+  virtual ~BatchSizeAdvice() = default;
+  virtual std::size_t wanted_records() const = 0;
+};
+
 /// Makes an operator ask its task for mini-batches.
 OperatorFactory with_mini_batches(OperatorFactory make, std::vector<MiniBatchInput> inputs);
 

@@ -2,6 +2,7 @@
 // emitted for it; a row beyond the rank limit has none.
 //
 // After each batch, the ranges of rows that its changes can affect are recomputed, and the results that differ are emitted.
+#include <weir/rows/consolidation.hpp>
 #include <weir/rows/frame_extreme.hpp>
 #include <weir/rows/over_operators.hpp>
 
@@ -39,7 +40,7 @@ std::vector<AggregateCall> accumulated_among(std::vector<OverCall> calls, const 
   return aggregates_among(calls);
 }
 
-class OverSorted final : public PartitionedOperator {
+class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
  public:
   OverSorted(const OverSpec& spec, const RowOrder& order)
       : PartitionedOperator(spec.partitioning),
@@ -87,8 +88,16 @@ class OverSorted final : public PartitionedOperator {
   }
   void catch_up() override { end_batch(); }
 
+  /// A step recomputes each row at most once. If a change affects many rows, it is therefore much cheaper to take about as many changes at
+  /// once as there are rows. The task cannot find that size by trial, since the cost grows linearly until the changes overlap.
+  std::size_t wanted_records() const override {
+    constexpr std::size_t kLeastSaving = 16;  // a factor that justifies a long step
+    const std::size_t rows = sorted_.table().size();
+    const std::size_t wanted = std::min(rows, kLargestMiniBatch);
+    return !sorted_.table().is_on_disk() && rows_per_change_ * wanted >= kLeastSaving * rows ? wanted : 0;
+  }
+
   void process(BatchPtr batch, std::uint32_t input) override {
-    constexpr std::size_t kRowsPerStep = 1 << 20;  // potentially changed rows between checks for room in the output
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, partitioning().key);
     sorted_.prefetch(keys_.all());
@@ -98,7 +107,11 @@ class OverSorted final : public PartitionedOperator {
       for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
       const std::vector<RowRange> ranges = at_end_ ? std::vector<RowRange>() : affected_ranges();
       recompute(ranges);
-      if (has_one_result_) recompute(with_outdated_result(ranges));
+      if (has_one_result_ && !ranges.empty()) {
+        const std::vector<RowRange> outdated = with_outdated_result(ranges);
+        rows_per_change_ = rows_in(outdated) / ranges.size();
+        recompute(outdated);
+      }
       end_step();
     } while (row < in.size() && !context().output_full());
     end_batch();
@@ -124,7 +137,8 @@ class OverSorted final : public PartitionedOperator {
   }
 
  private:
-  static constexpr std::size_t kRowsAtOnce = 1 << 14;  // rows unpacked at a time, unless a single range has more
+  static constexpr std::size_t kRowsPerStep = 1 << 20;  // potentially changed rows between checks for room in the output
+  static constexpr std::size_t kRowsAtOnce = 1 << 14;   // rows unpacked at a time, unless a single range has more
 
   /// A range of a partition's rows to recompute, and the wider range that must be unpacked for it.
   struct RowRange {
@@ -140,6 +154,12 @@ class OverSorted final : public PartitionedOperator {
     std::size_t end = 0;
     Accumulator sums;
   };
+
+  static std::size_t rows_in(const std::vector<RowRange>& ranges) {
+    std::size_t rows = 0;
+    for (const RowRange& range : ranges) rows += std::max(range.computed.first, range.computed.end) - range.computed.first;
+    return rows;
+  }
 
   RowTable::OnDisk rows_on_disk() const {
     if (at_end_) return {.due = [](std::string_view, std::string_view) { return 0; }, .form = "at the end"};
@@ -197,6 +217,7 @@ class OverSorted final : public PartitionedOperator {
       if (!frame_.from && !aggregates_.empty()) drop_prefixes_beyond(partition, sorted_.position_of(partition, row));
     }
     if (only_counts_rows_) end_where_ranks_agree(reached);
+    if (!limit_ && !reached.empty()) rows_per_change_ = rows_in(reached) / reached.size();
     std::sort(reached.begin(), reached.end(), [](const RowRange& a, const RowRange& b) {
       return std::pair(a.partition, a.computed.first) < std::pair(b.partition, b.computed.first);
     });
@@ -472,6 +493,7 @@ class OverSorted final : public PartitionedOperator {
   std::uint32_t step_ = 1;
   std::vector<std::uint32_t> step_of_;  // by partition: the last step that changed it
   std::size_t reachable_ = 0;           // the total rows of the partitions that this step has changed
+  std::size_t rows_per_change_ = 0;     // affected by one change on average, in the last step
   std::vector<Slot> loaded_;
   std::vector<std::string_view> rows_;
   PackedRows packed_;

@@ -8,13 +8,16 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kLargestMiniBatch = 1 << 16;  // records; more would not fit into a core's cache
 constexpr std::size_t kMiniBatchGrowth = 8;
 constexpr std::size_t kRecordsPerWaitedMs = 50;  // a slower stream is cheap to process as it comes
 constexpr Duration kLongestWaitForRecords{50};
 constexpr Duration kLongestWaitForCost{500};
 constexpr std::uint32_t kMissesBeforeBypass = 8;  // more than a mini-batch needs to reach its largest size
 constexpr std::size_t kBypassedPerTrial = 16;
+
+std::size_t records_wanted_by(const MiniBatchInput& input) {
+  return input.wanted_records ? std::min(input.wanted_records(), kLargestMiniBatch) : 0;
+}
 
 }  // namespace
 
@@ -24,6 +27,7 @@ std::optional<std::int64_t> MiniBatches::take(GateEvent& event, const Arrival& a
   Input& input = found->second;
   const std::size_t size = event.batch->size();
   std::size_t most = input.declared.consolidate ? std::max(input.most, 2 * size) : std::min(arrival.amortizing_records, kLargestMiniBatch);
+  most = std::max(most, records_wanted_by(input.declared));
   if (input.declared.limits) {
     most = input.declared.limits->records;
   } else if (!collected_.contains(arrival.edge) && (input.bypassed > 0 || most <= size)) {
@@ -99,7 +103,9 @@ void MiniBatches::on_processed(std::uint32_t number, std::size_t records, std::i
 
 std::size_t MiniBatches::cut_at(const GateEvent& event, std::size_t records) const {
   const auto found = inputs_.find(event.input);
-  const auto continues = found == inputs_.end() ? nullptr : found->second.declared.continues;
+  if (found == inputs_.end()) return records;
+  records = std::max(records, 2 * records_wanted_by(found->second.declared));  // a mini-batch ends somewhat beyond its size
+  const auto continues = found->second.declared.continues;
   return continues != nullptr && records < event.batch->size() && continues(*event.batch, records) ? records + 1 : records;
 }
 
