@@ -234,7 +234,7 @@ void StagedSink::open(OperatorContext& context) {
   outbox.describe = options_.describe;
   outbox.place = options_.place;
   outbox.at_once = options_.publishing == Publishing::AtOnce;
-  context.task_services().declare_commits(outbox.at_once ? SinkCommits::None : SinkCommits::Prompt);
+  context.task_services().declare_commits(outbox.at_once ? SinkCommits::None : options_.commits);
   const bool whole = context.checkpointed() && !outbox.at_once && is_in_commit_group(context);
   outbox.whole = whole;
   if (whole) adopt_held_rows(outbox, own, options_.layout);

@@ -23,6 +23,7 @@
 
 #include <weir/connectors/refusals.hpp>
 #include <weir/connectors/refused_rows.hpp>
+#include <weir/dataflow/checkpoint_demand.hpp>
 #include <weir/dataflow/sink_writer.hpp>
 
 namespace weir {
@@ -55,6 +56,7 @@ struct StagingOptions {
   std::function<void(std::string& rows, const void* record, EventTime time)> encode_timed = {};
   Publishing publishing = Publishing::AfterCheckpoint;
   CheckTarget check_start = {};
+  SinkCommits commits = SinkCommits::Prompt;  // Batched for a target in which frequent commits leave small files
 };
 
 /// A StagedWriter without its record type. Lives in the task's thread.

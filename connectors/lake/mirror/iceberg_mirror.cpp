@@ -147,6 +147,7 @@ weir::databases::MirrorWriterPtr weir::IcebergMirror::writer() const {
   const auto connect = [options = *this, log, token](const PublisherContext& context) {
     return std::make_unique<lake::IcebergMirrorPublisher>(options, log, token, context);
   };
-  return databases::make_mirror_writer({.encode = lake::ChangeStager(), .connect = connect, .parcel_bytes = kStagedBytes}, log,
-                                       [token](const FencingToken& current) { token->set(current); });
+  return databases::make_mirror_writer(
+      {.encode = lake::ChangeStager(), .connect = connect, .parcel_bytes = kStagedBytes, .commits = SinkCommits::Batched}, log,
+      [token](const FencingToken& current) { token->set(current); });
 }

@@ -29,6 +29,17 @@ class Mirror(IcebergMirrorTest):
         self.mirror(self.EVOLVE, "--resume")
         self.expect_equal()
 
+    @long_only
+    def test_adaptive_checkpoints_do_not_leave_a_file_for_each_row(self):
+        self.start_source("postgres")
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (0)")
+        (self.folder / "job.sql").write_text(self.statement(self.EVOLVE))
+        self.process = self.start("sql", "job.sql", "--state-dir", "state", "--parallelism", "1")
+        self.expect_rows("TABLE a", "0")
+        self.source.run("".join(f"BEGIN; INSERT INTO a VALUES ({i}); COMMIT; SELECT pg_sleep(0.1);" for i in range(1, 41)))
+        self.expect_rows("SELECT id FROM a WHERE id = 40", "40")
+        self.assertLess(len(list(self.folder.glob("lake/*/a/**/*.parquet"))), 10)
+
     def test_unlogged_cascades_are_repeated(self):
         self.start_source("mysql")
         self.source.run("""CREATE TABLE a (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES a (id) ON DELETE CASCADE);
