@@ -7,6 +7,7 @@
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
 #include <weir/kafka/new_topic.hpp>
+#include <weir/kafka/topic_rules.hpp>
 
 namespace weir::kafka {
 
@@ -28,6 +29,7 @@ void ProducerFence::enter(const TakeId& take) {
 
 bool ProducerFence::has_never_worked() const try {
   if (writing_.fencing->has_claimed) return false;
+  if (!is_topic_name(writing_.markers)) return true;
   KafkaClient client(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}});
   return !has_topic(client, writing_.markers) || read_marker_keys(writing_, scope_, context_.stop).empty();
 } catch (const Failure& failure) {

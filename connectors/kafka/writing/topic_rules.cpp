@@ -15,13 +15,13 @@ namespace {
 constexpr Duration kRulesTimeout{8'000};  // a wrong address is reported within ten seconds
 constexpr int kTrialMs = 1'000;           // for a leader's answer; a partition without one does not keep the job from starting
 
+}  // namespace
+
 bool is_topic_name(std::string_view name) {
   constexpr std::size_t kLongestName = 249;  // Kafka's limit
   const auto is_allowed = [](char c) { return ascii::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; };
   return !name.empty() && name.size() <= kLongestName && name != "." && name != ".." && std::ranges::all_of(name, is_allowed);
 }
-
-}  // namespace
 
 std::map<std::string, std::string> topic_settings(KafkaClient& client, const std::string& topic) {
   return client.settings_of(topic, kRulesTimeout).or_throw();

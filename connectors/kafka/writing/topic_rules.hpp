@@ -11,6 +11,9 @@
 
 namespace weir {
 
+/// Returns true if Kafka accepts the name for a topic.
+bool is_topic_name(std::string_view name);
+
 /// By name; empty when this user may not see them. Blocks, and throws as a Publisher does.
 std::map<std::string, std::string> topic_settings(KafkaClient& client, const std::string& topic);
 

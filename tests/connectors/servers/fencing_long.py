@@ -179,6 +179,11 @@ class Kafka(OldAttemptTest):
         self.advance(1, lambda: self.broker.last_values("unmarked"))
         self.wait_for_log("writes without fencing")
 
+    def test_a_sink_with_an_invalid_name_for_the_markers_warns_and_writes(self):
+        self.submit_to(self.broker.sink("misnamed") + ", 'sink.markers-topic' = 'no name'")
+        self.advance(1, lambda: self.broker.last_values("misnamed"))
+        self.wait_for_log("writes without fencing")
+
     def test_a_sink_that_may_not_read_the_markers_warns_and_writes(self):
         self.submit_to(self.broker.sink("unread") + ", 'sink.markers-topic' = 'unreadable'")
         self.advance(1, lambda: self.broker.last_values("unread"))
