@@ -35,6 +35,16 @@ class AdaptiveCheckpoints(ClusterTest):
             self.sell()
             self.wait_until(lambda: self.queried_rows("SELECT n FROM sold") == [[str(200 * self.files)]], "the count")
 
+    def test_enabling_mini_batches_keeps_the_state_of_windows_and_ranks(self):
+        view = """CREATE MATERIALIZED VIEW sold AS SELECT MAX(n) AS n FROM
+            (SELECT * FROM (SELECT COUNT(*) OVER () AS n FROM sales) ORDER BY n LIMIT 2);"""
+        self.start_nodes(1)
+        self.weir("submit", self.script("sold.sql", view))
+        self.sell()
+        self.wait_until(lambda: self.queried_rows("SELECT n FROM sold") == [[str(200 * self.files)]], "the count")
+        said = self.weir("upgrade", "1", self.script("sold.sql", f"SET 'table.exec.mini-batch.enabled' = 'true'; {view}"))
+        self.assertNotRegex(said, "backfill|from now on|stored-plan")
+
     def test_a_job_with_a_file_sink_becomes_idle_and_publishes_later_rows(self):
         def is_idle():
             """Whether the job takes no checkpoint while a busy job with the same interval takes eight."""

@@ -11,6 +11,7 @@
 #include <weir/base/version.hpp>
 #include <weir/coordination/backfill_state.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/branches.hpp>
@@ -273,7 +274,7 @@ class ChangeBuilder {
       check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
-    if (name != backfill::kSinksOption) say_value(name, value);
+    if (name != backfill::kSinksOption && name != plan_record::kOption) say_value(name, value);
   }
 
   [[noreturn]] void refuse_option(const std::string& name) const {

@@ -117,7 +117,9 @@ RelationPtr OverWindow::limited_by(const Expression& condition) const {
   return nullptr;
 }
 
-std::string OverWindow::identity() const {
+std::string OverWindow::identity() const { return meaning() + (spec_.settings.mini_batch ? " mini" : ""); }
+
+std::string OverWindow::meaning() const {
   std::string text = "over " + spec_.partitions.identity() + " " + spec_.settings.identity() + text_of_window();
   if (spec_.limit) text += ";call " + std::to_string(spec_.limit->call) + " up to " + std::to_string(spec_.limit->last);
   for (const Call& one : spec_.calls) {
@@ -127,7 +129,7 @@ std::string OverWindow::identity() const {
   return text;
 }
 
-RelationFingerprint OverWindow::fingerprint(const Fingerprinter& plan) const { return plan.of_whole_rows(*this, identity()); }
+RelationFingerprint OverWindow::fingerprint(const Fingerprinter& plan) const { return plan.of_whole_rows(*this, meaning()); }
 
 std::vector<ColumnList> OverWindow::needs(const ColumnList& wanted) const {
   ColumnList needed;

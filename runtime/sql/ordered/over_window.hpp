@@ -39,6 +39,8 @@ class OverWindow final : public Relation {
   RowStream build(GraphBuilder& builder) const override;
 
  private:
+  /// The identity without the mini-batch setting, which only chooses a strategy, so that an edit of it keeps the state.
+  std::string meaning() const;
   std::vector<rows::OverCall> calls() const;
   std::string text_of_calls() const;
   std::string text_of_window() const;

@@ -84,7 +84,7 @@ RankSettings RankSettings::of(const ScriptSettings& settings, const rows::Sessio
 }
 
 std::string RankSettings::identity() const {
-  return std::to_string(time_to_live.value_or(Duration(0)).count()) + zone.name() + (batch ? " batch" : "") + (mini_batch ? " mini" : "");
+  return std::to_string(time_to_live.value_or(Duration(0)).count()) + zone.name() + (batch ? " batch" : "");
 }
 
 RankedRows::RankedRows(const RelationPtr& input, Spec spec, const Location& location)
@@ -110,14 +110,16 @@ RelationPtr RankedRows::of_numbered(const RelationPtr& input, Spec spec, const L
   return projected(std::make_shared<RankedRows>(input, std::move(spec), location), std::move(results), std::move(names), location);
 }
 
-std::string RankedRows::identity() const {
+std::string RankedRows::identity() const { return meaning() + (spec_.settings.mini_batch ? " mini" : ""); }
+
+std::string RankedRows::meaning() const {
   return "ranks " + std::to_string(spec_.ranks.skipped) + " " + std::to_string(spec_.ranks.last) + " " + spec_.partitions.identity() + " " +
          std::to_string(static_cast<int>(spec_.strategy)) + (spec_.number ? " numbered " : " ") + (spec_.upserts ? "upserts " : "") +
          spec_.settings.identity();
 }
 
 RelationFingerprint RankedRows::fingerprint(const Fingerprinter& plan) const {
-  RelationFingerprint made = plan.of_whole_rows(*this, identity());
+  RelationFingerprint made = plan.of_whole_rows(*this, meaning());
   if (spec_.number && !plan.is_exact()) made.columns.back() = made.base;  // whatever its alias
   return made;
 }

@@ -58,6 +58,8 @@ class RankedRows final : public Relation {
   RowStream build(GraphBuilder& builder) const override;
 
  private:
+  /// The identity without the mini-batch setting, which only chooses a strategy, so that an edit of it keeps the state.
+  std::string meaning() const;
   bool keeps_best_row() const;
   StateNote state_note() const;
 
