@@ -130,6 +130,11 @@ class Updating(ChangelogTest):
         # The end of the first input ends a mini-batch, of which the second input may have sent only a part.
         self.assertIn((len(changes), changes[-1]), [(1, "+I[500, 500]"), (3, "+U[500, 500]")])
 
+    def test_an_invalid_mini_batch_setting_has_a_notice(self):
+        settings = [("enabled", "maybe"), ("allow-latency", "5 secnds"), ("size", "5k"), ("allow-latency", "-1 ms"), ("size", "-1")]
+        said = self.weir("sql", stdin="".join(f"SET 'table.exec.mini-batch.{key}' = '{value}';" for key, value in settings))
+        self.assertEqual(said.count("the setting is ignored"), 3, said)
+
     def test_an_update_of_a_row_that_was_never_inserted_has_a_result(self):
         self.add_counter(is_inserted=False)
         self.add_table("b", [{"id": 1, "x": -1}], "json")

@@ -65,17 +65,15 @@ void set_retained_checkpoints(ScriptSettings& settings, const SettingValue& valu
 }
 
 /// Older versions of Flink mark it as unset with '-1 ms'.
-void set_mini_batch_latency(ScriptSettings& settings, const SettingValue& value) try {
-  settings.mini_batch_latency = value.duration();
-} catch (const rows::TableError&) {
-  settings.mini_batch_latency.reset();
+void set_mini_batch_latency(ScriptSettings& settings, const SettingValue& value) {
+  settings.mini_batch_latency = value.text().starts_with('-') ? std::nullopt : value.duration();
 }
 
 /// Flink's default is -1.
 void set_mini_batch_size(ScriptSettings& settings, const SettingValue& value) {
-  constexpr std::size_t kMostRows = 1 << 20;  // they are held in memory
-  const std::size_t rows = parse_whole<std::size_t>(value.text()).value_or(0);
-  settings.mini_batch_rows = rows == 0 ? std::nullopt : std::optional(std::min(rows, kMostRows));
+  constexpr std::int64_t kMostRows = 1 << 20;  // they are held in memory
+  const std::int64_t rows = value.integer(-1, INT64_MAX);
+  settings.mini_batch_rows = rows <= 0 ? std::nullopt : std::optional<std::size_t>(std::min(rows, kMostRows));
 }
 
 void set_publish_after(ScriptSettings& settings, const SettingValue& value) {
@@ -100,7 +98,7 @@ constexpr auto kSettings = std::to_array<Setting>({
     {"table.exec.emit.late-fire.enabled", [](S&, const V& v) { v.flag(); }},
     {"table.exec.emit.late-fire.delay", [](S&, const V& v) { v.duration(); }},
     {"table.exec.emit.allow-lateness", [](S&, const V& v) { v.duration(); }},
-    {"table.exec.mini-batch.enabled", [](S& s, const V& v) { s.mini_batch = equal_but_for_case(v.text(), "true"); }},
+    {"table.exec.mini-batch.enabled", [](S& s, const V& v) { s.mini_batch = v.flag(); }},
     {"table.exec.mini-batch.allow-latency", set_mini_batch_latency},
     {"table.exec.mini-batch.size", set_mini_batch_size},
     {"table.exec.sink.not-null-enforcer", [](S& s, const V& v) { s.drop_nulls = v.choice({"ERROR", "DROP"}) == 1; }},
@@ -211,7 +209,9 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     try {
       setting->apply(settings, SettingValue(option));
     } catch (const rows::TableError& error) {
-      throw SqlError(option.value.location, error.what(), error.details());
+      // Releases up to 0.21 accepted any value for these settings.
+      if (!key.starts_with("table.exec.mini-batch.")) throw SqlError(option.value.location, error.what(), error.details());
+      notice = Notice{option.value.location, std::string(error.what()) + "; the setting is ignored"};
     }
   } else if (const auto* fixed = std::ranges::find(kFixedSettings, key, &FixedSetting::key); fixed != kFixedSettings.end()) {
     if (!equal_but_for_case(option.value.text, fixed->value)) {
