@@ -91,6 +91,10 @@ def script_of(source, file, settings, sink="'blackhole'"):
     return WORK / "query.sql"
 
 
+def write_side_input():
+    SIDE.write_text("".join(f"{key},{key}\n" for key in range(10_000)))
+
+
 def checkpoints():
     return {"execution.checkpointing.interval": "1s", "execution.checkpointing.dir": (WORK / "state").as_uri()}
 
@@ -370,7 +374,7 @@ def main():
     if "dbsp" in options.engines:
         dbsp_peer.build()
     WORK.mkdir(parents=True, exist_ok=True)
-    SIDE.write_text("".join(f"{key},{key}\n" for key in range(10_000)))
+    write_side_input()
     flink = Flink(options.weir) if "Flink" in options.engines and not options.without_flink else None
     with open(WORK / "sql-runs.jsonl", "a+" if options.add else "w+") as file:
         file.seek(0)
