@@ -2,7 +2,7 @@
 """The time from an event to its result with default settings on one node, and the cost of the job with and without input.
 
 Events are PostgreSQL commits of one row, or Kafka messages. Processor time is that of the worker, and of the node apart. The case
-"flink" runs the at-least-once job on Flink, whose only process counts as the node.
+"flink" runs the at-least-once job on Flink, whose only process counts as the node. The case "view" queries the new rows every 10 ms.
 """
 
 import argparse
@@ -26,7 +26,8 @@ from scaling import built_weir, start_nodes
 from sql_peers import JAR, build_flink_sql
 from view_reads import ENVIRONMENT, ROOT, call, processor_seconds, wait_until
 
-SETTLING = 12  # seconds without input, in which a job takes its last checkpoint
+QUERY_PAUSE = 0.01  # seconds
+JSON = {"Content-Type": "application/json"}
 MESSAGE_BYTES = 1024  # kcat reads its input in blocks of this size
 COLUMNS = "id BIGINT, sent BIGINT"
 
@@ -69,9 +70,21 @@ class FromPostgres:
             self.script += "CREATE MATERIALIZED VIEW results AS SELECT * FROM events;"
         url = f"postgresql://weir:{servers.PASSWORD}@127.0.0.1:{self.database.port}/postgres"
         self.client = spawn(stack, "psql", "-Xq", url, stdin=subprocess.PIPE)
+        self.sent = 0
 
     def send(self, number):
         print(f"INSERT INTO events VALUES ({number}, extract(epoch FROM clock_timestamp()) * 1000);", file=self.client.stdin)
+        self.sent = number + 1
+
+    def queried_rows(self, connection):
+        count = 0
+        while self.client.poll() is None:
+            time.sleep(QUERY_PAUSE)
+            if count < self.sent:
+                connection.request("POST", "/api/v1/query", json.dumps({"sql": f"SELECT sent FROM results WHERE id >= {count}"}), JSON)
+                rows = json.load(connection.getresponse())["rows"]
+                count += len(rows)
+                yield rows
 
     def observe(self, node):
         if self.name == "jdbc":
@@ -79,7 +92,9 @@ class FromPostgres:
             return lambda: [tuple(map(int, row.split("|"))) for row in self.database.run(query)]
         wait_until(lambda: call(os.environ["WEIR"], "query", "--node", node, "SELECT * FROM results"))
         connection = http.client.HTTPConnection(node)
-        connection.request("POST", "/api/v1/subscribe", json.dumps({"view": "results"}), {"Content-Type": "application/json"})
+        if self.name == "view":
+            return follow(self.queried_rows(connection))
+        connection.request("POST", "/api/v1/subscribe", json.dumps({"view": "results"}), JSON)
         return follow(connection.getresponse())
 
 
@@ -104,7 +119,7 @@ class FromKafka:
         return follow(self.consumer.stdout)
 
 
-CASES = {"subscriber": FromPostgres, "jdbc": FromPostgres, "exactly-once": FromKafka, "at-least-once": FromKafka, "flink": FromKafka}
+CASES = dict.fromkeys(["view", "subscriber", "jdbc"], FromPostgres) | dict.fromkeys(["exactly-once", "at-least-once", "flink"], FromKafka)
 
 
 def cost_of(node, act):
@@ -118,7 +133,7 @@ def cost_of(node, act):
     before = totals()
     act()
     seconds, worker, both, written = (after - first for first, after in zip(before, totals(), strict=True))
-    return f"{100 * worker / seconds:.1f} + {100 * (both - worker) / seconds:.1f} %, {written / seconds / 1000:.0f} kB/s"
+    return f"{100 * worker / seconds:.2f} + {100 * (both - worker) / seconds:.2f} %, {written / seconds / 1000:.0f} kB/s"
 
 
 def start_job(stack, options, script, name):
@@ -152,7 +167,7 @@ def measure(stack, options, servers, name):
     skipped = options.warm_up * options.rate
     send(0, options.warm_up)
     busy = cost_of(node, lambda: send(skipped, options.seconds))
-    time.sleep(SETTLING)
+    time.sleep(options.settle)
     idle = cost_of(node, lambda: time.sleep(options.seconds))
     delays = [seen - sent for sent, seen in sorted(results())[skipped:]]
     assert len(delays) == options.seconds * options.rate, f"{len(delays)} results"
@@ -166,6 +181,7 @@ def main():
     parser.add_argument("--rate", type=int, default=1000, help="events a second")
     parser.add_argument("--seconds", type=int, default=20)
     parser.add_argument("--warm-up", type=int, default=70, help="seconds whose events do not count; a new JVM is slow")
+    parser.add_argument("--settle", type=int, default=12, help="seconds between the last event and the measurement without input")
     options = parser.parse_args()
     os.environ["WEIR"] = options.weir = options.weir or built_weir()
     sys.path.append(str(ROOT / "tests/sql"))

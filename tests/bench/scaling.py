@@ -161,7 +161,8 @@ def measure_flink(options):
     print("| Parallelism | Flink in one process, µs per record |\n|---|---|")
     flink = Flink(options.weir)
     try:
-        flink_microseconds(options, flink, 2)  # warms up the JVM
+        for tasks in 2, 8, 8:  # warms up the JVM
+            flink_microseconds(options, flink, tasks)
         for tasks in options.parallelism:
             print(f"| {tasks} | {spread([flink_microseconds(options, flink, tasks) for _ in range(options.rounds)])} |", flush=True)
     except Failure as failure:

@@ -116,6 +116,8 @@ def main():
         flink = None if options.without_flink else Flink(options.weir)
         if flink:
             stack.callback(flink.stop)
+            for number in 1, 2, 3:  # warms up the JVM
+                flink_seconds(suite, suite.queries[number], flink)
         for number in options.only or suite.queries:
             try:
                 times = measure(suite, number, options, flink)
