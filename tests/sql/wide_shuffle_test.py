@@ -5,6 +5,7 @@ import signal
 import unittest
 from pathlib import Path
 
+from harness import printed_by
 from nodes import ClusterTest
 
 KEYS = 500
@@ -16,6 +17,14 @@ WITH ('connector' = 'filesystem', 'path' = '{folder}/sales', 'format' = 'csv', '
 CREATE MATERIALIZED VIEW sizes AS SELECT size, COUNT(*) AS found FROM (SELECT k, COUNT(*) AS size FROM events GROUP BY k) GROUP BY size;
 CREATE MATERIALIZED VIEW seconds AS
 SELECT k, window_end, COUNT(*) AS size FROM TUMBLE(TABLE events, DESCRIPTOR(ts), INTERVAL '10' SECOND) GROUP BY k, window_start, window_end;
+"""
+# The watermark stops between two steps, and no record or barrier follows it.
+LAST_ADVANCE = """
+SET 'pipeline.auto-watermark-interval' = '0';
+CREATE TABLE events (n BIGINT, ts AS TO_TIMESTAMP_LTZ(LEAST(n, 90), 3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen',
+  'rows-per-second' = '200', 'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '1000000');
+CREATE VIEW early AS SELECT * FROM events WHERE n < 10;
+SELECT n, COUNT(*) FROM TUMBLE(TABLE early, DESCRIPTOR(ts), INTERVAL '0.085' SECOND) GROUP BY n, window_start, window_end;
 """
 
 
@@ -48,6 +57,11 @@ class WideShuffle(ClusterTest):
             for worker in children.read_text().split():
                 os.kill(int(worker), signal.SIGKILL)
         self.wait_for_rows()
+
+    def test_a_small_advance_of_the_watermark_arrives_by_itself(self):
+        (self.folder / "last.sql").write_text(LAST_ADVANCE)
+        job = self.start("sql", "last.sql", "--parallelism", "12", "--checkpoint-interval", "1h")
+        self.wait_for(job, lambda: all(f"+I[{n}, 1]" in printed_by(job) for n in range(1, 10)), "the windows")
 
 
 if __name__ == "__main__":

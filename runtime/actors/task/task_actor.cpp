@@ -24,6 +24,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/dataflow/pending_snapshots.hpp>
+#include <weir/dataflow/watermark_throttle.hpp>
 
 namespace weir {
 namespace {
@@ -48,6 +49,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     guarded([&] {
       if (setup.stays) stay(std::move(*setup.stays));
       parcels_.connect(setup.peers, options_);
+      make_throttles();
       std::vector<TaskOutput> outputs = options_.plan->make_outputs(options_.number, options_.exchange->wiring.ends);
       if (setup.nodes) views_.find_views(*setup.nodes);
       if (setup.nodes)
@@ -288,11 +290,10 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     schedule();
   }
 
-  void send(std::uint32_t edge, std::uint32_t channel, Element element) override {
-    parcels_.send(wiring().receivers[edge][channel], std::move(element));
-  }
+  void send(std::uint32_t edge, std::uint32_t channel, Element element) override { throttles_[edge].send(channel, std::move(element)); }
   void grant(std::uint32_t channel, const Grant& grant) override { parcels_.grant(wiring().senders[channel], grant); }
   bool await_credit() override {
+    for (WatermarkThrottle& throttle : throttles_) throttle.flush();  // no timeout arrives during the wait
     parcels_.hand_over();
     if (!credit_wait_) credit_wait_.emplace(self_, cell().call);
     reporter_.begin_credit_wait(*task_, ticks_ns());
@@ -391,6 +392,24 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     return !still_publishing_;
   }
 
+  /// Discards the delayed watermarks of a task that is rewired, which sends its watermark to the new receivers anyway.
+  void make_throttles() {
+    throttles_.clear();
+    const std::size_t senders = options_.plan->vertices[wiring().vertex].parallelism;
+    for (std::size_t edge = 0; edge < wiring().receivers.size(); ++edge) {
+      throttles_.emplace_back(senders, wiring().receivers[edge].size(), [this, edge](std::uint32_t channel, Element element) {
+        parcels_.send(wiring().receivers[edge][channel], std::move(element));
+      });
+    }
+  }
+
+  void send_due_watermarks() {
+    for (WatermarkThrottle& throttle : throttles_) {
+      if (!throttle.has_delayed()) continue;
+      if (const auto deadline = throttle.flush_if_due(now())) wake_at(*deadline);
+    }
+  }
+
   void report_demand() {
     const CheckpointDemand demand = task_->checkpoint_demand();
     if (options_.writer && std::exchange(demand_, demand) != demand) self_->send(options_.job, message::Demand{options_.number, demand});
@@ -449,6 +468,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   void guarded(Act&& act) {
     try {
       act();
+      send_due_watermarks();
       parcels_.hand_over();
     } catch (const PermanentFailure& failure) {
       fail(exception_error(failure), TaskFailure::Remedy::None);
@@ -489,8 +509,9 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
   TaskViewReader views_;
   IngestTarget* ingest_ = nullptr;  // the task's source, if it accepts rows by POST
   TaskReporter reporter_{options_};
-  std::size_t storing_bytes_ = 0;  // on their way to the writer
-  Parcels parcels_{self_};         // empty between two messages
+  std::size_t storing_bytes_ = 0;             // on their way to the writer
+  Parcels parcels_{self_};                    // empty between two messages
+  std::vector<WatermarkThrottle> throttles_;  // one for each output
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
   bool still_publishing_ = false;
