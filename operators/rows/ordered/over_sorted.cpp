@@ -109,7 +109,10 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
       recompute(ranges);
       if (has_one_result_ && !ranges.empty()) {
         const std::vector<RowRange> outdated = with_outdated_result(ranges);
-        rows_per_change_ = rows_in(outdated) / ranges.size();
+        // The stored rows behind a change are read again even if the result stays the same. Appended rows alone need no large batches.
+        const std::size_t computed = rows_in(ranges) + rows_in(outdated);
+        const auto inserted = static_cast<std::size_t>(std::ranges::count(signs_, Sign{1}));
+        rows_per_change_ = (computed - std::min(computed, inserted)) / ranges.size();
         recompute(outdated);
       }
       end_step();
