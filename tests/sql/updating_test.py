@@ -43,6 +43,12 @@ WINDOWS = [
     "SELECT id, CAST(SUBSTR(MAX(s) OVER (ORDER BY id ROWS BETWEEN 9 PRECEDING AND 4 PRECEDING), 15) AS BIGINT) FROM a",
 ]
 MINI_BATCHES = "SET 'table.exec.mini-batch.enabled' = 'true'; SET 'table.exec.mini-batch.allow-latency' = '1 h';\n"
+RARE_CHECKPOINTS = "SET 'execution.checkpointing.interval' = '1 h';\n"  # a checkpoint ends a mini-batch
+
+
+def sequence_table(count):
+    options = f"'rows-per-second' = '1000000000', 'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '{count}'"
+    return f"CREATE TABLE t (n BIGINT) WITH ('connector' = 'datagen', {options});\n"
 
 
 def joins_on(condition):
@@ -130,6 +136,13 @@ class Updating(ChangelogTest):
         changes = self.changes_of("SELECT a.x, b.x AS y FROM a JOIN a AS b USING (id)", MINI_BATCHES)
         # The end of the first input ends a mini-batch, of which the second input may have sent only a part.
         self.assertIn((len(changes), changes[-1]), [(1, "+I[500, 500]"), (3, "+U[500, 500]")])
+
+    def test_long_lists_are_not_built_again_for_every_batch(self):
+        self.tables = sequence_table(400_000)
+        changes = self.changes_of("SELECT CARDINALITY(ARRAY_AGG(n)) AS n FROM t GROUP BY MOD(n, 20)", RARE_CHECKPOINTS + MINI_BATCHES)
+        lengths = [int(change[3:-1]) for change in changes if change[0] == "+"]
+        self.assertEqual(lengths.count(20_000), 20)
+        self.assertLess(sum(lengths), 25 * 400_000)
 
     def test_an_invalid_mini_batch_setting_has_a_notice(self):
         settings = [("enabled", "maybe"), ("allow-latency", "5 secnds"), ("size", "5k"), ("allow-latency", "-1 ms"), ("size", "-1")]

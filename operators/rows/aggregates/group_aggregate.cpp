@@ -4,6 +4,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/batch_groups.hpp>
+#include <weir/rows/consolidation.hpp>
 #include <weir/rows/current_rows.hpp>
 #include <weir/rows/packed_emitter.hpp>
 #include <weir/rows/slot_timers.hpp>
@@ -13,7 +14,7 @@ namespace {
 
 /// For each batch: finds the batch's groups in the state, computes their old results, adds all rows, computes the new results, and emits
 /// the differences.
-class GroupAggregate final : public ContextOperator, public CurrentRows {
+class GroupAggregate final : public ContextOperator, public CurrentRows, public BatchSizeAdvice {
  public:
   explicit GroupAggregate(GroupAggregateSpec spec)
       : options_(std::move(spec)),
@@ -51,6 +52,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
     table_->before_snapshot(checkpoint);
     if (withheld_marker_ != nullptr) withheld_marker_->resize(withheld_.earliest() ? 1 : 0);
   }
+  std::size_t wanted_records() const override { return wanted_records_; }
 
   void process(BatchPtr batch, std::uint32_t /*input*/) override {
     const RowBatch& rows = rows_of(*batch);
@@ -63,6 +65,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
     adder_.add(rows, 0, in_batch_.numbers(), groups_);
     aggregates_.append_results(groups_, results);
     list_changes(results);
+    if (spec_.has_lists()) wanted_records_ = records_that_amortize_lists();
     note_times();
     send(key, share(std::move(results)));
   }
@@ -128,6 +131,22 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
       if (old_rows_.back() != kNoRow) known_.push_back(groups_.back());
     }
     return key;
+  }
+
+  /// A batch builds the lists of its groups once, so it should be in proportion to their length. If there are very many groups, a larger
+  /// batch only reaches more of them, and saves work for the longest lists alone.
+  std::size_t records_that_amortize_lists() const {
+    constexpr std::size_t kElementsPerRecord = 8;               // building this many costs about as much as adding a record
+    constexpr std::size_t kFewGroups = kLargestMiniBatch / 16;  // each gets enough rows of a mini-batch to justify a long step
+    std::size_t elements = 0;
+    std::size_t longest = 0;
+    for (const Group group : groups_) {
+      const auto length = static_cast<std::size_t>(head_of(group).rows);
+      elements += length;
+      longest = std::max(longest, length);
+    }
+    const bool has_few_groups = table_->size() <= kFewGroups && !table_->groups().is_on_disk();
+    return (has_few_groups ? elements : longest) / kElementsPerRecord;
   }
 
   /// `results` holds the old results of known_, if they are needed, followed by the new results of groups_.
@@ -282,6 +301,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
   SlotTimers withheld_;                                  // in batch mode: the groups whose results are still to be emitted, all due at 0
   std::vector<std::string>* withheld_marker_ = nullptr;  // has one item while there are withheld groups
   std::optional<GroupTable> table_;
+  std::size_t wanted_records_ = 0;
 
   // Scratch space, with one entry per group of the batch.
   BatchGroups in_batch_;
@@ -300,6 +320,13 @@ class GroupAggregate final : public ContextOperator, public CurrentRows {
 }  // namespace
 
 Fields AggregateSpec::key_fields() const { return items_at(input->fields(), key.key); }
+
+bool AggregateSpec::has_lists() const {
+  const auto is_list = [](const AggregateCall& call) {
+    return call.kind >= AggregateKind::ListAgg && call.kind <= AggregateKind::JsonObject;
+  };
+  return std::ranges::any_of(calls, is_list);
+}
 
 OperatorFactory group_aggregate(GroupAggregateSpec spec) {
   return [spec = std::move(spec)] { return std::make_unique<GroupAggregate>(spec); };

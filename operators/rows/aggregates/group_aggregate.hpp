@@ -21,6 +21,8 @@ struct AggregateSpec {
 
   Fields key_fields() const;
   RowType::Signs signs() const { return input->signs(); }
+  /// Returns true if a result contains the values of its group. It is built again for each batch that changes the group.
+  bool has_lists() const;
 };
 
 struct GroupAggregateSpec {

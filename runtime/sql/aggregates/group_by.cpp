@@ -227,11 +227,7 @@ RowStream GroupBy::build(GraphBuilder& builder) const {
   // State can be restored only under the same partitioning, so the partitioning is part of its name.
   const std::string partitioned = in.partitioned_by == spec_.keys ? "" : ", dealt by " + input().text_of(in.partitioned_by);
   const std::string results = spec_.firing ? ", firing " + stored_columns(*this, first_columns(width() - kWindowColumns)) : "";
-  // A list is built again for each batch that changes it.
-  const auto is_list = [](const rows::AggregateCall& call) {
-    return call.kind >= rows::AggregateKind::ListAgg && call.kind <= rows::AggregateKind::JsonObject;
-  };
-  const bool collects = !spec_.windowing && (builder.mini_batches().limits || std::ranges::any_of(aggregate.calls, is_list));
+  const bool collects = !spec_.windowing && (builder.mini_batches().limits || aggregate.has_lists());
   return builder.add({.name = builder.state_name("group" + grouping_text() + partitioned + results),
                       .make = collects ? builder.mini_batched(make_operator(aggregate), {MiniBatchInput()}) : make_operator(aggregate),
                       .inputs = {in},
