@@ -107,6 +107,7 @@ class Updating(ChangelogTest):
         windows = list(filter(None, ([row["x"] for row in rows if end - 30 <= row["id"] < end] for end in range(200))))
         others = {"SUM(x)": sum, "COUNT(DISTINCT x)": lambda xs: len(set(xs))}
         others["CARDINALITY(ARRAY_AGG(x)) + COUNT(DISTINCT x)"] = lambda xs: len(xs) + len(set(xs))
+        others["CAST(MAX(CAST(x AS STRING)) AS BIGINT)"] = lambda xs: int(max(map(str, xs)))
         hop = "TABLE(HOP(TABLE a, DESCRIPTOR(t), INTERVAL '1' SECOND, INTERVAL '30' SECOND)) GROUP BY window_start, window_end"
         results = {
             f"SELECT CAST(2 * PERCENTILE(x, 0.5) AS BIGINT), {call} FROM {hop}": [

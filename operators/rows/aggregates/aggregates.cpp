@@ -53,7 +53,6 @@ void Aggregates::place(std::size_t call) {
     aggregator.lane.bag = static_cast<std::uint32_t>(bag_kinds_.size());
     lanes_.push_back(aggregator.lane);
     bag_kinds_.push_back(*aggregator.needs.bag);
-    has_only_sorted_bags_ &= aggregator.needs.bag == BagKind::Sorted;
   }
   parts_.push_back({aggregator.call.identity, aggregator.needs.shape, static_cast<std::uint32_t>(aggregator.offset),
                     static_cast<std::uint32_t>(aggregator.needs.cell_bytes)});
@@ -90,15 +89,14 @@ bool Aggregates::commutes() const {
 }
 
 bool Aggregates::commutes_but_for_values() const {
-  return std::ranges::all_of(aggregators_,
-                             [this](const auto& one) { return keeps_values(*one) || (one->needs.commutes && !one->needs.bag); });
+  return std::ranges::all_of(aggregators_, [](const auto& one) { return keeps_values(*one) || (one->needs.commutes && !one->needs.bag); });
 }
 
 bool Aggregates::values_slide() const {
   const auto can_retract = [](const auto& one) {
     return !one->call.distinct || (one->needs.commutes && one->call.kind <= AggregateKind::Avg);
   };
-  return std::ranges::any_of(aggregators_, [this](const auto& one) { return keeps_values(*one); }) &&
+  return std::ranges::any_of(aggregators_, [](const auto& one) { return keeps_values(*one); }) &&
          std::ranges::all_of(aggregators_, can_retract);
 }
 
@@ -228,6 +226,10 @@ Group Aggregates::lend_values(Group to, Group from) {
   for (const auto& aggregator : aggregators_) {
     if (aggregator->call.distinct) aggregator->merge(to, from);
     else if (slides_bag(*aggregator)) to.bags = from.bags;
+  }
+  if (to.bags != from.bags) return to;
+  for (const auto& aggregator : aggregators_) {
+    if (aggregator->needs.bag && !slides_bag(*aggregator)) to.bags->clear(aggregator->lane, *aggregator->needs.bag);
   }
   return to;
 }

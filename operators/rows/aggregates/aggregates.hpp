@@ -49,8 +49,7 @@ class Aggregates {
   void use(LargeSets& sets) { large_sets_ = &sets; }
   /// Returns true if all calls use only cells, and their results do not depend on the order of adding and merging.
   bool commutes() const;
-  /// The same, ignoring the calls that keep a set of values: those with DISTINCT, and those with a sorted bag, such as PERCENTILE, if no
-  /// call has another kind of bag.
+  /// The same, ignoring the calls that keep a set of values: those with DISTINCT, and those with a sorted bag, such as PERCENTILE.
   bool commutes_but_for_values() const;
   /// Returns true if there are such calls, and all of them can retract a value exactly. With DISTINCT, these are counts, and exact sums and
   /// averages.
@@ -68,7 +67,8 @@ class Aggregates {
   /// These two require values_slide(). The first adds the values of a slice to `total`, or retracts them.
   /// `slices_with` has one entry per call, which counts the slices that contain each value.
   void slide_values(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign);
-  /// Returns `to` with the results that `from` has for those calls. It borrows the sorted bags.
+  /// Returns `to` with the results that `from` has for those calls. If there are sorted bags, it borrows all bags of `from`, and empties
+  /// those of the other calls, so that slices can be merged into them.
   Group lend_values(Group to, Group from);
 
   /// Appends the result of each group to the vector of each call.
@@ -86,8 +86,8 @@ class Aggregates {
   };
 
   void place(std::size_t call);
-  bool slides_bag(const Aggregator& one) const { return has_only_sorted_bags_ && one.needs.bag; }
-  bool keeps_values(const Aggregator& one) const { return one.call.distinct || slides_bag(one); }
+  static bool slides_bag(const Aggregator& one) { return one.needs.bag == BagKind::Sorted; }
+  static bool keeps_values(const Aggregator& one) { return one.call.distinct || slides_bag(one); }
   std::span<const Sign> weigh(const AggregateCall& call, const WeightedRows& rows);
   void hash_values(const Gate& gate, const WeightedRows& rows);
   void add_marked(const Gate& gate, const WeightedRows& rows);
@@ -107,7 +107,6 @@ class Aggregates {
   std::vector<Lane> lanes_;  // the lanes of one bag are adjacent
   std::vector<Part> parts_;
   std::size_t cell_bytes_ = 0;
-  bool has_only_sorted_bags_ = true;  // apart from those of DISTINCT
   LargeSets* large_sets_ = nullptr;
 
   // Scratch space for add(), with one entry per row.

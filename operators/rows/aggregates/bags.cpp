@@ -192,6 +192,11 @@ Bags::Bags(std::span<const BagKind> kinds) {
   for (const BagKind kind : kinds) bags_.push_back(make_bag(kind));
 }
 
+void Bags::clear(const Lane& lane, BagKind kind) {
+  bags_[lane.bag] = make_bag(kind);
+  note_unjournaled();
+}
+
 std::size_t Bags::bytes() const {
   std::size_t bytes = 0;
   for (const auto& bag : bags_) bytes += bag->bytes();

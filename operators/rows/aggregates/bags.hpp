@@ -198,6 +198,8 @@ class Bags {
     bags_[lane.bag]->change(value, count, lane.bit);
     note(lane, value, count);
   }
+  /// Replaces a bag by an empty one of its kind.
+  void clear(const Lane& lane, BagKind kind);
   /// Records a change that the caller has made directly in a bag.
   void note(const Lane& lane, std::string_view value, std::int64_t count) {
     changed_ = true;
