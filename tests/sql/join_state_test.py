@@ -102,6 +102,16 @@ class JoinState(ChangelogTest):
         plan = self.check([query.format(table) for table in "be" for query in queries])
         self.assertEqual((plan.count("shared index by"), plan.count("each left row") + plan.count("each right row")), (2, 8), plan)
 
+    def test_an_index_over_a_join_needs_no_column_that_a_lower_index_lacks(self):
+        self.enlarge_tables()
+        joined = "(SELECT b.k, b.x FROM b JOIN a ON b.id = a.id) v"
+        queries = [f"SELECT v.k, {table}.id FROM {joined} RIGHT JOIN {table} ON v.x = {table}.id" for table in "ac"]
+        queries += [
+            "SELECT b.id, c.id FROM c LEFT JOIN b ON c.y = b.y",
+            "SELECT b.x, a.id FROM c JOIN b ON c.id = b.y RIGHT JOIN a ON b.x = a.id",
+        ]
+        self.assertEqual(self.check(queries).count("shared index by"), 2)
+
 
 if __name__ == "__main__":
     unittest.main()

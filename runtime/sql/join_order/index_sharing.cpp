@@ -69,6 +69,24 @@ struct IndexUse {
   }
 };
 
+/// A use with the columns that its index stores.
+struct IndexedUse {
+  IndexUse use;
+  ColumnList stored;
+
+  bool has_columns_for(const ColumnUsage& usage) const {
+    const auto needs = usage.needs.find(use.join);
+    return needs == usage.needs.end() || std::ranges::includes(stored, as_set(use.in_table(needs->second[use.side])));
+  }
+};
+
+/// An index may store more columns than its join needs. If its table contains joins, their indexes must have those columns too.
+bool can_be_filled(const IndexedUse& index, const std::vector<IndexedUse>& earlier) {
+  const RelationPtr relation = std::make_shared<SharedIndex>(index.use.whole_rows(), index.use.spec(index.stored));
+  const ColumnUsage usage = column_usage_of({relation});
+  return std::ranges::all_of(earlier, [&](const IndexedUse& other) { return other.has_columns_for(usage); });
+}
+
 /// The readers of an index have one watermark, which must not delay a temporal join above one of them.
 std::vector<IndexUse> possible_index_uses(const LogicalPlan& plan) {
   Relations temporal = inputs_first(plan.sinks);
@@ -164,6 +182,7 @@ PlanChoices::Entries share_indexes(LogicalPlan& plan, const PlanChoices::Entries
   const std::vector<IndexUse> uses = possible_index_uses(plan);
   const ColumnUsage usage = column_usage_of(plan.sinks);
   IndexInserter inserter;
+  std::vector<IndexedUse> inserted;
   PlanChoices::Entries applied;
   LogicalPlan shared = rewrite_plan(plan, [&](const Relation& old, const RelationPtr& now) {
     for (const IndexUse& use : uses) {
@@ -172,8 +191,10 @@ PlanChoices::Entries share_indexes(LogicalPlan& plan, const PlanChoices::Entries
       ColumnList stored = first_columns(use.table().width());
       std::erase_if(stored,
                     [&](std::uint32_t column) { return choice->second.find(record_of_column(use.table(), column)) == std::string::npos; });
-      if (!std::ranges::includes(stored, as_set(use.in_table(usage.needs.at(&old)[use.side])))) continue;
+      const IndexedUse index{use, stored};
+      if (!index.has_columns_for(usage) || !can_be_filled(index, inserted)) continue;
       if (RelationPtr join = inserter.with_index({as_regular_join(*now), use.side}, stored)) {
+        inserted.push_back(index);
         applied.insert(*choice);
         return join;
       }
