@@ -1,6 +1,7 @@
 """Star joins and shared indexes: where the planner chooses them, and their rows against SQLite."""
 
 import json
+import re
 import unittest
 
 from effort import effort
@@ -111,6 +112,22 @@ class JoinState(ChangelogTest):
             "SELECT b.x, a.id FROM c JOIN b ON c.id = b.y RIGHT JOIN a ON b.x = a.id",
         ]
         self.assertEqual(self.check(queries).count("shared index by"), 2)
+
+    def test_a_subquery_is_not_taken_for_the_table_that_it_reads(self):
+        self.enlarge_tables()
+        groups = "(SELECT x, y FROM b GROUP BY x, y)"
+        latest = "(SELECT * FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k ORDER BY id) AS n FROM b) WHERE n = 1)"
+
+        def indexes(tables_of_a, tables_of_c):
+            joins = [("a", table) for table in tables_of_a] + [("c", table) for table in tables_of_c]
+            script = self.tables + "".join(
+                f"CREATE TABLE q{i} WITH ('connector' = 'blackhole') AS SELECT t.y FROM {left} LEFT JOIN {right} t ON {left}.id = t.x;"
+                for i, (left, right) in enumerate(joins)
+            )
+            return set(re.findall(r"shared/index of (.*?) ->", self.weir("sql", "--explain", stdin=script)))
+
+        self.assertEqual(indexes([groups, "b", latest], ["b"]), {"b.x, b.y by b.x"})
+        self.assertEqual(indexes([groups, "b"], ["b", groups]), {"b.x, b.y by b.x", "b.x, b.y by b.x of groups"})
 
 
 if __name__ == "__main__":

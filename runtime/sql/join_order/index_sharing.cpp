@@ -5,9 +5,11 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/group_by.hpp>
 #include <weir/sql/index_relation.hpp>
 #include <weir/sql/join_graph.hpp>
 #include <weir/sql/join_text.hpp>
+#include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/window_extreme.hpp>
 
 namespace weir::sql {
@@ -40,6 +42,18 @@ struct IndexUse {
     return calc != nullptr && !calc->condition().is_true() ? calc->input().text_of(calc->condition()) : "";
   }
 
+  /// Columns keep their origins in a subquery, so this text tells it apart from the table that it reads. It is part of the state's name,
+  /// and must be the same before and after columns are pruned and joins are merged.
+  std::string derivation() const {
+    std::string text;
+    for (const Relation* below = &table(); !below->inputs().empty(); below = &below->input()) {
+      if (below->inputs().size() > 1) return text + " of several inputs";
+      if (dynamic_cast<const GroupBy*>(below) != nullptr) text += " of groups";
+      if (dynamic_cast<const RankedRows*>(below) != nullptr) text += " of ranked rows";
+    }
+    return text;
+  }
+
   /// Converts columns of the side to those of the table.
   ColumnList in_table(const ColumnList& columns) const {
     const ColumnList in_rows = renumbered(columns, selected_columns(join->input(side)));
@@ -50,11 +64,12 @@ struct IndexUse {
 
   /// The filter is part of it, so that a join whose filter was edited is not taken for a reader of the old index.
   std::string record_key() const {
-    return PlanChoices::key_of(PlanChoices::kIndex, sorted_join_keys(join->clause(), join->plan()) + ";" + std::to_string(side) + filter());
+    const std::string keys = sorted_join_keys(join->clause(), join->plan());
+    return PlanChoices::key_of(PlanChoices::kIndex, keys + ";" + std::to_string(side) + derivation() + filter());
   }
 
   SharedIndex::Spec spec(const ColumnList& stored) const {
-    return {key(), stored, join->plan().retention[side].time_to_live, filter(), join->properties().bounded};
+    return {key(), stored, join->plan().retention[side].time_to_live, filter(), derivation(), join->properties().bounded};
   }
 
   bool is_possible() const {

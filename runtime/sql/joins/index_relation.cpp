@@ -11,7 +11,7 @@ namespace weir::sql {
 
 std::string SharedIndex::name() const {
   const std::string filter = spec_.filter.empty() ? "" : " where " + spec_.filter;
-  return std::string(kSharedIndexPrefix) + text_of(spec_.stored) + " by " + text_of(spec_.key) + filter;
+  return std::string(kSharedIndexPrefix) + text_of(spec_.stored) + " by " + text_of(spec_.key) + spec_.derivation + filter;
 }
 
 std::string SharedIndex::identity() const {

@@ -12,6 +12,7 @@ class SharedIndex final : public Relation {
     ColumnList stored;  // they include the key, and are never pruned, so that the state outlives the join that has needed them
     std::optional<Duration> time_to_live;
     std::string filter;                // the text of the input's condition, if any
+    std::string derivation;            // how the input results from its tables; empty for a table itself
     bool has_bounded_readers = false;  // a task ends with its last input, so they are not combined with unbounded ones
 
     bool operator==(const Spec&) const = default;
