@@ -2,6 +2,7 @@
 
 import json
 import re
+import resource
 import unittest
 
 from effort import effort
@@ -78,6 +79,26 @@ class JoinState(ChangelogTest):
         plans = self.check([f"SELECT a.id, b.id FROM {joins}" for joins in is_early]).split("insert into")[1:]
         found = [plan.index("<- semi join") > plan.index("<- join on") for plan in plans]
         self.assertEqual(dict(zip(is_early, found, strict=True)), is_early)
+
+    def check_indexed(self, *conditions):
+        """Checks the rows, and then the cost on a table for which a test of all pairs takes several times the limit."""
+        queries = [f"SELECT a.id, b.id FROM a FULL JOIN b ON {condition}" for condition in conditions]
+        queries += [f"SELECT a.id, b.id FROM e a JOIN e b ON {condition}" for condition in conditions]
+        self.check(queries)
+        self.add_table("t", [{"id": i, "k": 1, "x": 3 * i, "y": 3 * i + 4, "d": i, "s": str(i)} for i in range(20_000)], "json")
+
+        def seconds_for(condition):
+            query = f"CREATE TABLE o WITH ('connector' = 'blackhole') AS SELECT a.id FROM t a JOIN t b ON {condition};"
+            before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+            self.weir("sql", "--parallelism", "1", stdin=self.tables + query)
+            return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+
+        limit = 5 * seconds_for("a.x = b.x OR a.s = b.s") + 0.5
+        for condition in conditions:
+            self.assertLess(seconds_for(condition), limit, condition)
+
+    def test_all_equalities_of_an_alternative_are_indexed(self):
+        self.check_indexed("(a.k = b.k AND a.x = b.y) OR a.s = b.s", "a.x = b.y OR (a.k = b.k AND b.s = a.s AND a.d = b.d)")
 
     def enlarge_tables(self):
         """Rows without a key make the tables large, but are not stored."""

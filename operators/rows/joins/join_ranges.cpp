@@ -46,6 +46,17 @@ std::optional<SideComparison> in_scale_of(std::optional<SideComparison> plain, c
   return plain;
 }
 
+/// One equality of a composite key may exclude few rows, so the ends get the values of all others too.
+void add_other_equalities(ComparedEnds& ends, const std::vector<std::optional<SideComparison>>& uppers) {
+  for (const std::optional<SideComparison>& other : uppers) {
+    if (!other || !other->stored.is_hashed || other->conjunct.is_null() || other->conjunct == ends.upper->conjunct) continue;
+    for (SideComparison* const bound : {&*ends.upper, &*ends.lower}) {
+      bound->stored.other_keys.push_back(other->stored.value);
+      bound->probe.other_keys.push_back(other->probe.value);
+    }
+  }
+}
+
 ComparedEnds compared_ends_of(const Expression& condition, const JoinSpec& spec, std::uint32_t stored_side) {
   std::vector<std::optional<SideComparison>> uppers(1);
   std::vector<std::optional<SideComparison>> lowers(1);
@@ -56,6 +67,7 @@ ComparedEnds compared_ends_of(const Expression& condition, const JoinSpec& spec,
     for (const auto& lower : lowers)
       best = std::ranges::max(best, ComparedEnds{in_scale_of(upper, lower), in_scale_of(lower, upper)}, {}, &ComparedEnds::score);
   }
+  if (best.score() == RangeSelectivity::Equality) add_other_equalities(best, uppers);
   return best;
 }
 

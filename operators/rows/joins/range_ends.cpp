@@ -51,9 +51,25 @@ Int128 position_of_value(const RangeEnd& end, const Vector& values, std::size_t 
   }
 }
 
+/// Empty if one of the values is NULL.
+std::optional<Int128> position_of_keys(const RangeEnd& end, std::span<const VectorPtr> keys, std::size_t row) {
+  std::uint64_t hash = 0;
+  for (const VectorPtr& key : keys) {
+    if (key->is_null(row)) return std::nullopt;
+    const Int128 position = position_of_value(end, *key, row, 1);
+    hash = hash_join(hash_join(hash, static_cast<std::uint64_t>(position >> 64U)), static_cast<std::uint64_t>(position));
+  }
+  return static_cast<Int128>(hash);
+}
+
+std::size_t value_count_of(const std::optional<RangeEnd>& end) { return end ? 1 + end->other_keys.size() + end->unbounded_if.size() : 0; }
+
 std::optional<Int128> position_of_end(const std::optional<RangeEnd>& end, std::span<const VectorPtr> values, std::size_t row, int inwards) {
   const auto holds = [row](const VectorPtr& condition) { return !condition->is_null(row) && condition->integer(row) != 0; };
-  if (!end || std::ranges::any_of(values.subspan(1, end->unbounded_if.size()), holds)) return unbounded_position(inwards);
+  if (!end) return unbounded_position(inwards);
+  const std::size_t keys = 1 + end->other_keys.size();
+  if (std::ranges::any_of(values.subspan(keys, end->unbounded_if.size()), holds)) return unbounded_position(inwards);
+  if (keys > 1) return position_of_keys(*end, values.first(keys), row);
   if (!values.front()->is_null(row)) return position_of_value(*end, *values.front(), row, inwards);
   // A NULL can match only unbounded ends, which overlap any position.
   return end->null_may_match ? std::optional(JoinInterval::kHighest) : std::nullopt;
@@ -66,6 +82,7 @@ RangeEnds::RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high) 
   for (const std::optional<RangeEnd>& end : {low_, high_}) {
     if (!end) continue;
     values.push_back(end->value);
+    values.insert(values.end(), end->other_keys.begin(), end->other_keys.end());
     values.insert(values.end(), end->unbounded_if.begin(), end->unbounded_if.end());
   }
   evaluator_ = Evaluator(values);
@@ -73,7 +90,7 @@ RangeEnds::RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high) 
 
 std::optional<JoinInterval> RangeEnds::of(std::size_t row) const {
   const std::optional<Int128> low = position_of_end(low_, values_, row, 1);
-  const std::optional<Int128> high = position_of_end(high_, std::span(values_).subspan(low_ ? 1 + low_->unbounded_if.size() : 0), row, -1);
+  const std::optional<Int128> high = position_of_end(high_, std::span(values_).subspan(value_count_of(low_)), row, -1);
   if (!low || !high) return std::nullopt;
   return JoinInterval{*low, *high};
 }

@@ -32,6 +32,7 @@ struct RangeEnd {
   std::optional<DistanceScale> distance = {};  // set if it is an operand of a difference
   Expressions unbounded_if = {};               // conditions under which the comparison need not hold
   bool null_may_match = false;                 // the other side has such conditions
+  Expressions other_keys = {};                 // the values of further equalities, which are hashed together with it
 };
 
 /// Not thread-safe.
@@ -49,7 +50,7 @@ class RangeEnds {
   std::optional<RangeEnd> low_;
   std::optional<RangeEnd> high_;
   Evaluator evaluator_;
-  Vectors values_;  // for each end that exists, its value and then its conditions
+  Vectors values_;  // for each end that exists, its value, its other keys and its conditions
 };
 
 }  // namespace weir::rows
