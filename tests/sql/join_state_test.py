@@ -100,6 +100,9 @@ class JoinState(ChangelogTest):
     def test_all_equalities_of_an_alternative_are_indexed(self):
         self.check_indexed("(a.k = b.k AND a.x = b.y) OR a.s = b.s", "a.x = b.y OR (a.k = b.k AND b.s = a.s AND a.d = b.d)")
 
+    def test_alternatives_with_exceptions_are_indexed(self):
+        self.check_indexed("a.x = b.y OR a.s = b.s OR b.id = 7", "a.id = 9 OR a.x BETWEEN b.x AND b.y OR b.d IS NULL OR a.s = b.s")
+
     def enlarge_tables(self):
         """Rows without a key make the tables large, but are not stored."""
         for name, row in ("b", {"op": "c", "after": {}}), ("e", {}):

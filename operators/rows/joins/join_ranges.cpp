@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/mapped.hpp>
+#include <weir/rows/calls.hpp>
 #include <weir/rows/side_comparisons.hpp>
 
 namespace weir::rows {
@@ -77,6 +78,22 @@ JoinRanges::Alternative alternative_of(const ComparedEnds& ends) {
           {probe_end(ends.lower), probe_end(ends.upper)}};
 }
 
+/// Returns the branches of a disjunction that read both sides. The other branches become exceptions to the last of them.
+Expressions alternatives_in(const Expression& disjunction, const JoinSpec& spec) {
+  Expressions alternatives;
+  Expressions exceptions;
+  const std::uint32_t first_right = spec.first_column(kRightSide);
+  for (const Expression& branch : disjunction.arguments()) {
+    const ColumnList columns = columns_of(branch);
+    const bool reads_both = !columns.empty() && columns.front() < first_right && columns.back() >= first_right;
+    (reads_both ? alternatives : exceptions).push_back(branch);
+  }
+  if (alternatives.empty() || exceptions.empty()) return alternatives;
+  exceptions.push_back(alternatives.back());
+  alternatives.back() = any_of(std::move(exceptions));
+  return alternatives;
+}
+
 ColumnList probe_columns_beside(const ComparedEnds& ends, const JoinSpec& spec, std::uint32_t side) {
   ColumnList columns;
   for (const Expression& conjunct : conjuncts_of(spec.condition)) {
@@ -96,8 +113,10 @@ JoinRanges JoinRanges::of(const JoinSpec& spec, std::uint32_t stored_side) {
     return std::ranges::min_element(all, {}, &ComparedEnds::score)->score();
   };
   for (const Expression& conjunct : conjuncts_of(spec.condition)) {
-    if (!conjunct.is_call("OR") || conjunct.arguments().size() > kMostAlternatives) continue;
-    auto branches = mapped(conjunct.arguments(), [&](const Expression& branch) { return compared_ends_of(branch, spec, stored_side); });
+    if (!conjunct.is_call("OR")) continue;
+    const Expressions alternatives = alternatives_in(conjunct, spec);
+    if (alternatives.size() < 2 || alternatives.size() > kMostAlternatives) continue;
+    auto branches = mapped(alternatives, [&](const Expression& branch) { return compared_ends_of(branch, spec, stored_side); });
     if (score_of(branches) > score_of(best)) best = std::move(branches);
   }
   JoinRanges ranges;
