@@ -1,13 +1,19 @@
 """Jobs whose checkpoints follow the work."""
 
 import json
+import os
+import signal
+import time
 import unittest
 import urllib.request
+from pathlib import Path
 
 from nodes import ClusterTest
 from shop import TOTALS
 
 BUSY = "CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50'); TABLE ticks;"
+COUNTED = """CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '1000');
+CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) AS n FROM ticks;"""
 
 
 class AdaptiveCheckpoints(ClusterTest):
@@ -34,6 +40,20 @@ class AdaptiveCheckpoints(ClusterTest):
                 self.nodes[0].terminate()
             self.sell()
             self.wait_until(lambda: self.queried_rows("SELECT n FROM sold") == [[str(200 * self.files)]], "the count")
+
+    def test_one_slow_checkpoint_does_not_delay_the_next_ones(self):
+        self.start_nodes(1)
+        self.submit_adaptive(COUNTED, 3_600_000)
+        self.wait_until(lambda: self.newest_checkpoint("2") >= 3, "the first checkpoints")
+        workers = [int(pid) for path in Path(f"/proc/{self.nodes[0].pid}/task").glob("*/children") for pid in path.read_text().split()]
+        for worker in workers:
+            os.kill(worker, signal.SIGSTOP)
+        time.sleep(2)  # the duration of the slow checkpoint
+        wanted = self.newest_checkpoint("2") + 2
+        for worker in workers:
+            os.kill(worker, signal.SIGCONT)
+        self.wait_seconds = 15  # if all checkpoints were so slow, they would be over 20 s apart
+        self.wait_until(lambda: self.newest_checkpoint("2") >= wanted, "the checkpoint after the slow one")
 
     def test_enabling_mini_batches_keeps_the_state_of_windows_and_ranks(self):
         view = """CREATE MATERIALIZED VIEW sold AS SELECT MAX(n) AS n FROM

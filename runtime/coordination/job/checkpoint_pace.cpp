@@ -4,6 +4,11 @@
 #include <utility>
 
 namespace weir {
+namespace {
+
+constexpr double kCheapMs = 50;  // a checkpoint of this cost fits twice into the shortest period
+
+}  // namespace
 
 void CheckpointPace::start(ProcessingTime now) {
   *this = CheckpointPace(interval_, mode_);
@@ -35,19 +40,20 @@ void CheckpointPace::on_triggered(std::uint64_t checkpoint, ProcessingTime now) 
   deadline_.reset();
 }
 
-/// Frequent checkpoints are averaged, so that one slow disk write or a full checkpoint changes little. Of rare ones, the last one counts.
+/// Frequent checkpoints are averaged, and of rare ones the last one counts. In both cases a checkpoint at most doubles the estimate, so
+/// that one slow disk write or a full checkpoint does not delay the next results by seconds.
 void CheckpointPace::on_published(std::uint64_t checkpoint, ProcessingTime now) {
   constexpr double kLeastWeight = 1.0 / 16;
   constexpr double kMemoryMs = 4000;
   if (checkpoint != triggered_ || std::exchange(is_published_, true)) return;
   const double weight = std::clamp(static_cast<double>((now - std::exchange(measured_at_, now)).count()) / kMemoryMs, kLeastWeight, 1.0);
-  cost_ms_ += weight * (static_cast<double>((now - triggered_at_).count()) - cost_ms_);
+  const double average_ms = cost_ms_ + weight * (static_cast<double>((now - triggered_at_).count()) - cost_ms_);
+  cost_ms_ = std::min(average_ms, 2 * std::max(cost_ms_, kCheapMs));
 }
 
 /// A short checkpoint mostly waits for disks and servers, and may take half of the time. A long one means large changes or a backlog,
 /// where throughput matters more, and may take a twentieth.
 Duration CheckpointPace::early_period() const {
-  constexpr double kCheapMs = 50;
   const double factor = std::clamp(2 * cost_ms_ / kCheapMs, 2.0, 20.0);
   return std::max(kShortestPeriod, Duration(static_cast<std::int64_t>(factor * cost_ms_)));
 }
