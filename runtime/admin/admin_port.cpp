@@ -14,6 +14,7 @@ JobPlan plan_of(const RunOptions& options) {
   plan.drop_state = options.plan.drop_state;
   plan.parallelism = options.plan.parallelism;
   plan.checkpoint_interval = options.job.checkpoint.interval;
+  plan.adaptive_checkpoints = options.job.checkpoint.adaptive;
   plan.alignment_limit = options.job.alignment_limit;
   return plan;
 }

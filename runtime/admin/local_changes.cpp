@@ -257,7 +257,8 @@ void LocalChanges::on_ended() {
 
 void LocalChanges::steer(const JobPlan& plan, std::function<void()> then) {
   const wire::Steer told{plan.options, plan.rates(), static_cast<std::uint64_t>(plan.alignment_limit.count())};
-  job_.steer(told, plan.checkpoint_interval, [post = post_, then = std::move(then)] { post(then); });
+  const std::optional<Duration> fixed_interval = plan.adaptive_checkpoints ? std::optional<Duration>() : plan.checkpoint_interval;
+  job_.steer(told, fixed_interval, [post = post_, then = std::move(then)] { post(then); });
 }
 
 AdminResult<api::ChangeInfo> LocalChanges::recorded(std::uint64_t change) const {

@@ -8,7 +8,7 @@ import unittest
 import urllib.request
 from pathlib import Path
 
-from nodes import ClusterTest
+from nodes import ClusterTest, free_addresses
 from shop import TOTALS
 
 BUSY = "CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50'); TABLE ticks;"
@@ -54,6 +54,22 @@ class AdaptiveCheckpoints(ClusterTest):
             os.kill(worker, signal.SIGCONT)
         self.wait_seconds = 15  # if all checkpoints were so slow, they would be over 20 s apart
         self.wait_until(lambda: self.newest_checkpoint("2") >= wanted, "the checkpoint after the slow one")
+
+    def test_only_a_tuned_interval_ends_the_adaptive_checkpoints_of_a_standalone_job(self):
+        def live_count():
+            return int(json.loads(self.weir("query", "--json", "--live", "TABLE counted"))["rows"][0][0])
+
+        address = self.environment["WEIR_NODE"] = free_addresses(1)[0]
+        job = self.start("sql", self.script("counted.sql", COUNTED), "--parallelism", "1", "--state-dir", "state", "--admin", address)
+        self.wait_for(job, lambda: self.queried_rows("TABLE counted"), "the view")
+        self.weir("tune", "1", "alignment-limit=2s")
+        self.wait_seconds = 30  # too short for five checkpoints at the default interval
+        wanted = self.newest_checkpoint("1") + 5
+        self.wait_until(lambda: self.newest_checkpoint("1") >= wanted, "the early checkpoints")
+        self.weir("tune", "1", "checkpoint-interval=10s")
+        before, rows = self.newest_checkpoint("1"), live_count() + 2000
+        self.wait_until(lambda: live_count() >= rows, "the rows of two seconds")
+        self.assertLessEqual(self.newest_checkpoint("1") - before, 2)
 
     def test_enabling_mini_batches_keeps_the_state_of_windows_and_ranks(self):
         view = """CREATE MATERIALIZED VIEW sold AS SELECT MAX(n) AS n FROM

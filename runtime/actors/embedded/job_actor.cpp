@@ -110,8 +110,13 @@ class Job final : private ChangeEnvironment {
     if (sent_by(retired.task) && attempt_->on_down(attempt_->tasks()[retired.task].address()) && attempt_->gone())
       supervisor_.gone(steady_now());
   }
+  /// An interval ends adaptive checkpoints, even if it equals their longest one. Without an interval, the job keeps its pace.
   void on_steer(const message::SteerJob& told) {
-    supervisor_.set_interval(told.checkpoint_interval, steady_now());
+    supervisor_.pace().note_change();
+    if (told.checkpoint_interval) {
+      supervisor_.set_interval(told.checkpoint_interval, steady_now());
+      supervisor_.pace().set_mode(CheckpointPace::Mode::Fixed);
+    }
     steer_ = told.steer;
     steer_tasks();
     steer_->options.clear();  // they have been applied, and a later plan has its own
