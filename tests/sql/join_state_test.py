@@ -103,6 +103,9 @@ class JoinState(ChangelogTest):
     def test_alternatives_with_exceptions_are_indexed(self):
         self.check_indexed("a.x = b.y OR a.s = b.s OR b.id = 7", "a.id = 9 OR a.x BETWEEN b.x AND b.y OR b.d IS NULL OR a.s = b.s")
 
+    def test_overlapping_intervals_are_indexed_whatever_orders_the_pairs(self):
+        self.check_indexed("a.id < b.id AND a.x < b.y AND b.x < a.y")
+
     def enlarge_tables(self):
         """Rows without a key make the tables large, but are not stored."""
         for name, row in ("b", {"op": "c", "after": {}}), ("e", {}):

@@ -1,6 +1,7 @@
 #include <weir/rows/join_ranges.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/base/mapped.hpp>
 #include <weir/rows/calls.hpp>
@@ -47,6 +48,14 @@ std::optional<SideComparison> in_scale_of(std::optional<SideComparison> plain, c
   return plain;
 }
 
+/// Returns true for a comparison such as `a.id < b.id`, which usually lists each pair once and excludes only half of them.
+bool compares_namesakes(const SideComparison& comparison, const JoinSpec& spec, std::uint32_t stored_side) {
+  const Expression& stored = comparison.stored.value;
+  const Expression& probe = comparison.probe.value;
+  if (!stored.is_column() || !probe.is_column()) return false;
+  return spec.sides[stored_side].type->fields()[stored.index()].name == spec.sides[1 - stored_side].type->fields()[probe.index()].name;
+}
+
 /// One equality of a composite key may exclude few rows, so the ends get the values of all others too.
 void add_other_equalities(ComparedEnds& ends, const std::vector<std::optional<SideComparison>>& uppers) {
   for (const std::optional<SideComparison>& other : uppers) {
@@ -63,10 +72,16 @@ ComparedEnds compared_ends_of(const Expression& condition, const JoinSpec& spec,
   std::vector<std::optional<SideComparison>> lowers(1);
   for (const SideComparison& found : side_comparisons_of(condition, spec, stored_side))
     (found.is_upper ? uppers : lowers).emplace_back(found);
+  const auto rank_of = [&](const ComparedEnds& ends) {
+    const RangeSelectivity score = ends.score();
+    const bool is_overlap = score == RangeSelectivity::TwoBounds && !compares_namesakes(*ends.upper, spec, stored_side) &&
+                            !compares_namesakes(*ends.lower, spec, stored_side);
+    return std::make_pair(score, is_overlap);
+  };
   ComparedEnds best;
   for (const auto& upper : uppers) {
     for (const auto& lower : lowers)
-      best = std::ranges::max(best, ComparedEnds{in_scale_of(upper, lower), in_scale_of(lower, upper)}, {}, &ComparedEnds::score);
+      best = std::ranges::max(best, ComparedEnds{in_scale_of(upper, lower), in_scale_of(lower, upper)}, {}, rank_of);
   }
   if (best.score() == RangeSelectivity::Equality) add_other_equalities(best, uppers);
   return best;
