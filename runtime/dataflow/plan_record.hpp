@@ -19,7 +19,7 @@ inline constexpr const char* kChooseOption = "choose-plan";
 
 inline constexpr const char* kWritten = "written";
 inline constexpr const char* kStreaming = "streaming";
-/// Stands for kStreaming in a plan with star joins or shared indexes. Release 0.21 would ignore their keys, but refuses this word.
+/// Stands for kStreaming in a plan with star joins, shared indexes or split chains. Release 0.21 would ignore their keys, but refuses this.
 inline constexpr const char* kIndexed = "indexed";
 inline constexpr const char* kBatch = "batch";
 

@@ -145,6 +145,14 @@ class Updating(ChangelogTest):
         self.assertEqual(lengths.count(20_000), 20)
         self.assertLess(sum(lengths), 25 * 400_000)
 
+    def test_windows_and_lists_get_mini_batches_behind_an_operator_with_their_key(self):
+        self.add_random_table("a", 400)
+        lists = "SELECT k, CARDINALITY(ARRAY_AGG(id)) FROM (SELECT id, k, RANK() OVER (PARTITION BY k ORDER BY x) AS r FROM a) WHERE r > 0"
+        lists += " GROUP BY k"
+        ranks = [f"SELECT RANK() OVER ({by} ORDER BY x), RANK() OVER ({by} ORDER BY y) FROM a" for by in ("", "PARTITION BY k")]
+        plan = self.check([*ranks, lists], results={lists: self.reference.execute("SELECT k, COUNT(*) FROM a GROUP BY k").fetchall()})
+        self.assertNotRegex(plan, r"-> q\d/(sorted over|group)")
+
     def test_an_invalid_mini_batch_setting_has_a_notice(self):
         settings = [("enabled", "maybe"), ("allow-latency", "5 secnds"), ("size", "5k"), ("allow-latency", "-1 ms"), ("size", "-1")]
         said = self.weir("sql", stdin="".join(f"SET 'table.exec.mini-batch.{key}' = '{value}';" for key, value in settings))

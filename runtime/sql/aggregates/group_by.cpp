@@ -228,6 +228,7 @@ RowStream GroupBy::build(GraphBuilder& builder) const {
   const std::string partitioned = in.partitioned_by == spec_.keys ? "" : ", dealt by " + input().text_of(in.partitioned_by);
   const std::string results = spec_.firing ? ", firing " + stored_columns(*this, first_columns(width() - kWindowColumns)) : "";
   const bool collects = !spec_.windowing && (builder.mini_batches().limits || aggregate.has_lists());
+  in.needs_mini_batches = !spec_.windowing && !spec_.at_end && aggregate.has_lists();
   return builder.add({.name = builder.state_name("group" + grouping_text() + partitioned + results),
                       .make = collects ? builder.mini_batched(make_operator(aggregate), {MiniBatchInput()}) : make_operator(aggregate),
                       .inputs = {in},

@@ -226,10 +226,12 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
     builder.set_mini_batches(parts_->mini_batches);
+    if (!plan.batch_operators && ordering.stored.allows_chain_splits()) builder.allow_chain_splits();
     builder.set_missing_snapshots(find_missing_snapshots(plan.sinks));
     for (const auto& [scan, reason] : builder.missing_snapshots()) parts_->notices.push_back({scan->location(), reason});
     if (!parts_->sets_parallelism) builder.keep_in_one_task(single_task_relations(plan.sinks));
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
+    if (builder.has_split_chain()) ordering.made.note_split_chain();
     std::string text = explain(plan.sinks, builder, estimated_rows(plan.sinks, ordering.estimator));
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
     const std::string record = ordering.made.record();

@@ -37,7 +37,8 @@ PlanChoices PlanChoices::parse(std::string_view record) {
 }
 
 std::string PlanChoices::record() const {
-  std::string text(has(kStar) || has(kIndex) ? plan_record::kIndexed : kPlanKinds[static_cast<std::size_t>(kind)]);
+  const bool is_indexed = has(kStar) || has(kIndex) || has(kChain);
+  std::string text(is_indexed ? plan_record::kIndexed : kPlanKinds[static_cast<std::size_t>(kind)]);
   for (const auto& [key, tree] : trees) text.append(";").append(key).append("=").append(tree);
   return text;
 }

@@ -22,12 +22,16 @@ struct PlanChoices {
   static constexpr char kLink = 'm';   // whether a link is merged
   static constexpr char kStar = 's';   // the distribution of a star join's inputs
   static constexpr char kIndex = 'i';  // the columns of the shared index that a join reads
+  static constexpr char kChain = 'c';  // present if chains are split before the operators that need mini-batches
 
   Kind kind = Kind::Batch;
   Entries trees = {};
 
   static std::string key_of(char letter, std::string_view description);
   bool has(char letter) const;
+  /// True for a new job, and for one whose chains were split when it was new. All its nodes must make the same tasks.
+  bool allows_chain_splits() const { return kind == Kind::Batch || has(kChain); }
+  void note_split_chain() { trees[{kChain}] = "split"; }
 
   /// Throws PermanentFailure if the text is not a plan record of this version.
   static PlanChoices parse(std::string_view record);

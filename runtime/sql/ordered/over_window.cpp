@@ -231,7 +231,9 @@ RowStream OverWindow::build(GraphBuilder& builder) const {
   results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(spec_.calls.size()));
   step.partitioning.stored_values += " with " + stored_columns(*this, results);
   rows::OverSpec spec{step.partitioning, spec_.frame, calls(), spec_.settings.batch, spec_.limit};
-  if (!goes_by_time(input(), spec_)) return build_sorted(builder, step, std::move(spec));
+  const bool is_sorted = !goes_by_time(input(), spec_);
+  step.input.needs_mini_batches = is_sorted && !spec_.settings.batch;
+  if (is_sorted) return build_sorted(builder, step, std::move(spec));
   return step.add(builder, text_of_window(), rows::over_by_time(std::move(spec), spec_.partitions.time_column(input())));
 }
 

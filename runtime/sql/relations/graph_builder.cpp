@@ -202,6 +202,12 @@ void GraphBuilder::set_parallelism(GraphNode& node, const std::vector<RowInput>&
   if (node.parallelism && node.most_parallelism) node.parallelism = std::min(node.parallelism, node.most_parallelism);
 }
 
+bool GraphBuilder::splits_chain_at(const RowInput& input) {
+  const bool splits = may_split_chains_ && input.needs_mini_batches;
+  has_split_chain_ |= splits;
+  return splits;
+}
+
 Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, bool fusable) {
   const GraphNode& sender = graph_.nodes[input.stream.node];
   const bool as_parallel = sender.parallelism == node.parallelism;
@@ -211,9 +217,10 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
     case RowInput::Kind::Broadcast: notes.emplace_back("broadcast"); return broadcast_routing();
     case RowInput::Kind::OneTask:
       if (notes.empty()) notes.emplace_back("single task");
-      return as_parallel && sender.most_parallelism == 1 ? forward_routing() : global_routing();
+      return as_parallel && sender.most_parallelism == 1 && !splits_chain_at(input) ? forward_routing() : global_routing();
     case RowInput::Kind::Hash: {
-      const bool stays = fusable && as_parallel && std::ranges::count(input.stream.partitioned_by, input.partitioned_by) > 0;
+      const bool may_stay = fusable && as_parallel && std::ranges::count(input.stream.partitioned_by, input.partitioned_by) > 0;
+      const bool stays = may_stay && !splits_chain_at(input);
       if (!stays || notes.empty())
         notes.push_back("hash-partitioned by " + names_of_columns(input.stream, input.partitioned_by) + (stays ? " (no shuffle)" : ""));
       return stays ? forward_routing() : rows::key_routing(input.partitioned_by);

@@ -46,6 +46,8 @@ struct RowInput {
   /// If `partitioned_by` differs from the requested keys, the indexes of its columns among those keys. State cannot be restored under another
   /// partitioning, so they become part of its name.
   ColumnList part_of_keys = {};
+  /// For Hash and OneTask: the operator is slow without mini-batches, which only the first operator of a chain gets.
+  bool needs_mini_batches = false;
 };
 
 /// Rows stay in their task. The operator has the parallelism of its input.
@@ -132,6 +134,9 @@ class GraphBuilder {
   const MiniBatchSettings& mini_batches() const { return mini_batches_; }
   /// Returns the operator with mini-batches on these inputs, as far as the settings allow.
   OperatorFactory mini_batched(OperatorFactory make, std::vector<MiniBatchInput> inputs) const;
+  /// Lets an input that needs mini-batches be shuffled although its rows are in the right task. Call it before building.
+  void allow_chain_splits() { may_split_chains_ = true; }
+  bool has_split_chain() const { return has_split_chain_; }
   void set_missing_snapshots(MissingSnapshots scans) { missing_snapshots_ = std::move(scans); }
   const MissingSnapshots& missing_snapshots() const { return missing_snapshots_; }
   /// Sets the relations whose keyed operators must run in a single task. Call it before building.
@@ -154,6 +159,8 @@ class GraphBuilder {
   void set_parallelism(GraphNode& node, const std::vector<RowInput>& inputs) const;
   /// `fusable` is true if the node has no other input and may be chained to this input's task.
   Routing routing_of(const RowInput& input, const GraphNode& node, bool fusable);
+  /// Decides for an input that could be forwarded, and records the decision.
+  bool splits_chain_at(const RowInput& input);
 
   const HashJoinLinks* links_;
   const LimitLinks* limits_;
@@ -172,6 +179,8 @@ class GraphBuilder {
   MissingSnapshots missing_snapshots_;
   MiniBatchSettings mini_batches_;
   bool watermarks_meet_ = false;
+  bool may_split_chains_ = false;
+  bool has_split_chain_ = false;
 };
 
 }  // namespace weir::sql
