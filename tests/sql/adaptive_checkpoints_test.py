@@ -1,12 +1,8 @@
 """Jobs whose checkpoints follow the work."""
 
 import json
-import os
-import signal
-import time
 import unittest
 import urllib.request
-from pathlib import Path
 
 from nodes import ClusterTest, free_addresses
 from shop import TOTALS
@@ -40,20 +36,6 @@ class AdaptiveCheckpoints(ClusterTest):
                 self.nodes[0].terminate()
             self.sell()
             self.wait_until(lambda: self.queried_rows("SELECT n FROM sold") == [[str(200 * self.files)]], "the count")
-
-    def test_one_slow_checkpoint_does_not_delay_the_next_ones(self):
-        self.start_nodes(1)
-        self.submit_adaptive(COUNTED, 3_600_000)
-        self.wait_until(lambda: self.newest_checkpoint("2") >= 3, "the first checkpoints")
-        workers = [int(pid) for path in Path(f"/proc/{self.nodes[0].pid}/task").glob("*/children") for pid in path.read_text().split()]
-        for worker in workers:
-            os.kill(worker, signal.SIGSTOP)
-        time.sleep(2)  # the duration of the slow checkpoint
-        wanted = self.newest_checkpoint("2") + 2
-        for worker in workers:
-            os.kill(worker, signal.SIGCONT)
-        self.wait_seconds = 15  # if all checkpoints were so slow, they would be over 20 s apart
-        self.wait_until(lambda: self.newest_checkpoint("2") >= wanted, "the checkpoint after the slow one")
 
     def test_only_a_tuned_interval_ends_the_adaptive_checkpoints_of_a_standalone_job(self):
         def live_count():

@@ -39,9 +39,16 @@ TEST_CASE("results are committed soon while checkpoints are cheap, and at the in
   CHECK(job.period(Demand::Results, 20) == 100ms);
   job.period(Demand::Results, 1, 400ms);
   CHECK(job.period(Demand::Results) == 110ms);  // one slow checkpoint changes little
-  CHECK(job.period(Demand::Results, 5, 2s) == 10s);
+  CHECK(job.period(Demand::Results, 10, 2s) == 10s);
   CHECK(job.period(Demand::Results, 2) == 100ms);
   CHECK(job.period(Demand::Changed) == 10s);
+}
+
+TEST_CASE("one slow checkpoint after a pause does not delay the next results by seconds") {
+  PacedJob job;
+  job.period(Demand::Changed, 1, 2s);
+  CHECK(job.period(Demand::Results) == 400ms);
+  CHECK(job.period(Demand::Results, 100) == 100ms);
 }
 
 TEST_CASE("no early checkpoint follows one that is not published") {
