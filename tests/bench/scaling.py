@@ -34,6 +34,7 @@ QUERIES = {
     "NOT EXISTS": ("COUNT(*) FROM t a WHERE NOT EXISTS (SELECT 1 FROM t b WHERE MOD(a.n, 20) = MOD(b.n, 20) AND b.n > a.n)", lambda _: 20),
     "percentile": ("CAST(PERCENTILE(MOD(n * 7919, {rows}) + 1, 0.5) AS BIGINT) FROM t", lambda rows: rows // 2),
     "partition MAX": ("SUM(m) FROM (SELECT MAX(MOD(n, 1000)) OVER () AS m FROM t)", lambda rows: 999 * rows),
+    "updating MAX": (f"SUM(m) FROM (SELECT MAX(MOD(v, 1000)) OVER () AS m FROM {LATEST})", lambda rows: 999 * rows // 2),
     "ARRAY_AGG": (f"SUM(CARDINALITY(a)) FROM (SELECT ARRAY_AGG(v) AS a FROM {LATEST} GROUP BY MOD(k, 20))", lambda rows: rows // 2),
     "partition AVG": (f"COUNT(*) FROM (SELECT v, AVG(v) OVER () AS a FROM {LATEST}) WHERE v > a", lambda rows: rows // 4),
     "sliding MAX": (f"MAX(m) FROM (SELECT MAX(v) OVER (ORDER BY k ROWS 100 PRECEDING) AS m FROM {LATEST})", lambda rows: rows),

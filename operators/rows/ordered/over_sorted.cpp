@@ -2,8 +2,6 @@
 // emitted for it; a row beyond the rank limit has none.
 //
 // After each batch, the ranges of rows that its changes can affect are recomputed, and the results that differ are emitted.
-#include <weir/rows/consolidation.hpp>
-#include <weir/rows/frame_extreme.hpp>
 #include <weir/rows/over_operators.hpp>
 
 #include <algorithm>
@@ -14,9 +12,12 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/rows/accumulator.hpp>
+#include <weir/rows/consolidation.hpp>
+#include <weir/rows/frame_extreme.hpp>
 #include <weir/rows/frame_magnitudes.hpp>
 #include <weir/rows/over_frames.hpp>
 #include <weir/rows/packed_emitter.hpp>
+#include <weir/rows/partition_totals.hpp>
 
 namespace weir::rows {
 namespace {
@@ -58,6 +59,8 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
       measured_ = order.columns.at(0);
     const bool are_peers = frame_.unit == OverFrame::Unit::Range && order.columns.empty();
     has_one_result_ = aggregates_.size() == calls_.size() && !frame_.from && (!frame_.to || are_peers);
+    if (has_one_result_ && !at_end_ && PartitionTotals::can_maintain(aggregates_, partitioning().input->fields()))
+      totals_.emplace(aggregates_, partitioning().input->fields(), sorted_);
     only_counts_rows_ = !limit_ && std::ranges::all_of(calls_, [](const OverCall& call) {
       return call.kind == OverCall::Kind::RowNumber || call.kind == OverCall::Kind::Rank;
     });
@@ -80,6 +83,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
                         cancel_expiry(partition);
                         waiting_.cancel(partition);
                         prefixes_.erase(partition);
+                        if (totals_) totals_->erase(partition);
                       },
                   .on_disk = rows_on_disk(),
                   .due = [this](Slot partition) { return at_end_ ? waiting_.time_of(partition) : expiry_of(partition); }});
@@ -115,6 +119,8 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
         rows_per_change_ = (computed - std::min(computed, inserted)) / ranges.size();
         recompute(outdated);
       }
+      if (const auto updated = totals_ ? totals_->end_step(out_) : std::nullopt)
+        rows_per_change_ = ranges.empty() ? *updated : std::max(rows_per_change_, *updated);
       end_step();
     } while (row < in.size() && !context().output_full());
     end_batch();
@@ -176,21 +182,29 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     if (in.sign(row) > 0) {
       const std::size_t position = sorted_.position_for(partition, in, row, std::numeric_limits<std::size_t>::max());
       const std::int64_t measure = measured_ ? measure_of(in.column(measured_->column), row, *measured_) : 0;
-      changed_.emplace_back(partition, sorted_.insert(partition, position, in, row, {.time = now, .number = measure}));
+      note_change({partition, sorted_.insert(partition, position, in, row, {.time = now, .number = measure}), position}, in, row);
     } else if (const auto position = sorted_.find(partition, in, row)) {
       const Slot taken = sorted_.take(partition, *position);
       if (!sorted_.note(taken).empty()) out_.add(-1, sorted_.row_and_note(taken));
-      changed_.emplace_back(partition, taken);
+      note_change({partition, taken, *position}, in, row);
     }
-    signs_.resize(changed_.size(), in.sign(row));
     if (in.sign(row) < 0 && partitioning().time_to_live) sorted_.note_write(partition, now);
     written(partition, now);
+  }
+
+  void note_change(const PartitionTotals::Change& change, const RowBatch& in, std::size_t row) {
+    if (totals_ && totals_->apply(change, in, row)) {
+      prefixes_.erase(change.partition);
+      return;
+    }
+    changed_.emplace_back(change.partition, change.stored);
+    signs_.push_back(in.sign(row));
   }
 
   /// The first partition of a step is not counted, since ending a step after each of its changes would emit its rows repeatedly.
   void count_reachable(Slot partition) {
     if (partition >= step_of_.size()) step_of_.resize(partition + 1);
-    if (std::exchange(step_of_[partition], step_) != step_ && !changed_.empty()) reachable_ += sorted_.rows(partition).size();
+    if (std::exchange(step_of_[partition], step_) != step_ && step_partitions_++ > 0) reachable_ += sorted_.rows(partition).size();
   }
 
   void recompute(std::vector<RowRange> row_ranges) {
@@ -207,7 +221,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     changed_.clear();
     signs_.clear();
     ++step_;
-    reachable_ = 0;
+    reachable_ = step_partitions_ = 0;
   }
 
   /// Returns the affected ranges, sorted and disjoint within each partition.
@@ -489,13 +503,15 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
   std::map<Slot, std::vector<Prefix>> prefixes_;  // by partition, ascending; in memory only
 
   SortedPartitions sorted_;
+  std::optional<PartitionTotals> totals_;
   PackedEmitter out_;
   RowKeys keys_;
   std::vector<std::pair<Slot, Slot>> changed_;  // pairs of a partition and a row that was inserted or removed
   std::vector<Sign> signs_;                     // of each of these
   std::uint32_t step_ = 1;
   std::vector<std::uint32_t> step_of_;  // by partition: the last step that changed it
-  std::size_t reachable_ = 0;           // the total rows of the partitions that this step has changed
+  std::size_t step_partitions_ = 0;     // the number of partitions that this step has changed
+  std::size_t reachable_ = 0;           // the total rows of those
   std::size_t rows_per_change_ = 0;     // affected by one change on average, in the last step
   std::vector<Slot> loaded_;
   std::vector<std::string_view> rows_;
