@@ -125,6 +125,19 @@ class Updating(ChangelogTest):
         self.reference.executemany("INSERT INTO a VALUES (:k, :x)", rows[:40_000] + rows[60_000:])
         self.check(["SELECT SUM(n), SUM(m) FROM (SELECT COUNT(DISTINCT x) AS n, MAX(x) AS m FROM a GROUP BY k)"], rate=100_000)
 
+    def test_small_windows_and_partitions_keep_their_values_after_a_long_pause(self):
+        rows = [{"id": i, "k": i % 70_000, "x": self.chance.randrange(3)} for i in range(1, 120_000)]
+        self.add_table("a", rows, "json")
+        self.tables = self.tables.replace(COLUMNS, f"{COLUMNS}, t AS TO_TIMESTAMP_LTZ(id, 3), WATERMARK FOR t AS t")
+        self.reference.execute("CREATE TABLE a (t, k, x)")
+        self.reference.executemany("INSERT INTO a VALUES (:id, :k, :x)", rows)
+        frames = [f"OVER (PARTITION BY k ORDER BY t ROWS {reach} PRECEDING)" for reach in (1, "UNBOUNDED")]
+        queries = [f"SELECT SUM(n), SUM(m) FROM (SELECT SUM(x) {frame} AS n, MAX(x) {frame} AS m FROM a)" for frame in frames]
+        groups = "SELECT SUM(n), COUNT(*) FROM (SELECT COUNT(DISTINCT x) AS n FROM {})"
+        windows = groups.format("TUMBLE(TABLE a, DESCRIPTOR(t), INTERVAL '100' SECOND(3)) GROUP BY k, window_start, window_end")
+        wanted = self.reference.execute(groups.format("a GROUP BY k, t / 100000")).fetchall()
+        self.check([*queries, windows], results={windows: wanted}, rate=100_000)
+
     def changes_of(self, query, prelude=""):
         script = f"{prelude}{self.tables} CREATE TABLE o WITH ('connector' = 'print') AS {query};"
         return [line for line in self.weir("sql", "--quiet", "--parallelism", "1", stdin=script).splitlines() if line[0] in "+-"]

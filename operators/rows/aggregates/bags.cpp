@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t kChangeBytes = 6;       // the typical overhead of a change besides its value
 constexpr std::size_t kSmallBagBytes = 1024;  // below this, a journal entry in a checkpoint costs as much as rewriting the bags
 constexpr std::size_t kSpareEntries = 16;     // so few removed values are not worth a compaction
+constexpr std::size_t kUnindexedEntries = 8;  // so few are searched linearly, since the smallest index takes 128 bytes
 
 void write_change(std::uint32_t lane, std::string_view value, std::int64_t count, std::string& out) {
   pack_integer(lane, out);
@@ -71,6 +72,13 @@ std::uint64_t& HashedValues::number_of(const HashedValue& value) {
     if (!is_short) long_values_ += value.bytes;
     return static_cast<std::uint32_t>(entries_.size() - 1);
   };
+  if (index_.size() == 0) [[unlikely]] {
+    for (std::uint32_t at = 0; at < entries_.size(); ++at) {
+      if (same(at)) return entries_[at].number;
+    }
+    if (entries_.size() < kUnindexedEntries) return entries_[add()].number;
+    for (std::uint32_t at = 0; at < entries_.size(); ++at) index_.insert(HashedValue(value_of(entries_[at])).hash, at);
+  }
   const std::uint32_t at = index_.find_or_add(value.hash, same, add).first;
   return entries_[at].number;
 }

@@ -236,9 +236,9 @@ std::pair<Slot, bool> GroupTable::find_or_add(const RowKey& key) {
   if (is_new && has_bags_) {
     if (slot >= kept_.size()) kept_.resize(std::size_t{slot} + 1);
     kept_[slot] = {aggregates_.make_bags()};
-    if (packs_bags_) unpacked_.push_back(slot);
-  } else if (packs_bags_ && most_unpacked_ < size() && !kept_[slot].bags) {
-    ++most_unpacked_;
+    if (packs_bags_) unpacked_.add(slot);
+  } else if (packs_bags_ && !kept_[slot].bags) {
+    unpacked_.note_reuse(size());
   }
   return {slot, is_new};
 }
@@ -263,7 +263,7 @@ RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) const {
 
 /// If the bags already contain the earlier pieces, only the new ones are replayed.
 void GroupTable::load_bags(Slot slot) const {
-  if (packs_bags_) unpacked_.push_back(slot);
+  if (packs_bags_) unpacked_.add(slot);
   Kept& kept = kept_[slot];
   const Slot first = groups_->is_live(slot) ? values_->find(piece_key(slot, 0)) : kNoSlot;
   if (first == kNoSlot) {
@@ -297,7 +297,7 @@ void GroupTable::save_edited(CheckpointId checkpoint) {
 }
 
 void GroupTable::pack_oldest() {
-  for (; unpacked_.size() > most_unpacked_; unpacked_.pop_front()) pack_if_small(unpacked_.front());
+  unpacked_.pack_oldest([this](Slot slot) { pack_if_small(slot); });
 }
 
 /// A task that catches up reloads bags whose first piece begins differently. No checkpoint is under way, so a hash marks the difference.

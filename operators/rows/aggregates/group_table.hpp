@@ -14,7 +14,6 @@
 #pragma once
 
 #include <array>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -23,6 +22,7 @@
 #include <weir/rows/aggregates.hpp>
 #include <weir/rows/large_sets.hpp>
 #include <weir/rows/row_table.hpp>
+#include <weir/rows/unpacked_slots.hpp>
 
 namespace weir::rows {
 
@@ -164,9 +164,7 @@ class GroupTable {
   SlotList restored_;               // slots that a restore has written or erased since the last catch_up()
   SlotList edited_;                 // slots edited since the last snapshot
   mutable std::string bytes_;
-
-  mutable std::deque<Slot> unpacked_;   // slots whose bags were made or loaded, oldest first
-  std::size_t most_unpacked_ = 16'384;  // grows whenever a packed group gets a row, so groups in use stay unpacked
+  mutable UnpackedSlots unpacked_;
 };
 
 }  // namespace weir::rows

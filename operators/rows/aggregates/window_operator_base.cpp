@@ -74,12 +74,15 @@ void WindowOperatorBase::open(OperatorContext& context) {
   const auto restore = [this](Slot slot, const RowKey& key, const GroupHead& head) { restored(slot, key, head); };
   Fields key = spec_.aggregate.key_fields();
   key.insert(key.begin(), {"time", DataType::of(TypeId::BigInt)});
+  // Each window of HOP reads many slices, and a row reads the sessions around it. Both would unpack groups again and again.
+  const bool revisits_groups = windows().kind == Windows::Kind::Hop || windows().kind == Windows::Kind::Session;
   table_.emplace(context, aggregates_,
                  GroupTable::Options{.key = std::move(key),
                                      .forgetting = forget,
                                      .restored = restore,
                                      .by_partition = chains_groups(),
-                                     .due = [this](const GroupHead& head) { return due(head); }});
+                                     .due = [this](const GroupHead& head) { return due(head); },
+                                     .packs_small_bags = !revisits_groups});
   timers_.follow(table_->groups());
   read_closed();
   wake_for_timers();

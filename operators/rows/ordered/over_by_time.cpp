@@ -11,6 +11,7 @@
 #include <weir/rows/packed_emitter.hpp>
 #include <weir/rows/recent_rows.hpp>
 #include <weir/rows/time_ordered_operator.hpp>
+#include <weir/rows/unpacked_slots.hpp>
 
 namespace weir::rows {
 namespace {
@@ -50,6 +51,8 @@ class OverByTime final : public TimeOrderedOperator {
     recent_.open(context.state(), partitioning().table_name("recent"), kept_fields_);
     sums_.open(context.state(), partitioning().table_name("sums"));
     sums_.functions().open(context);
+    const auto is_hosted = [](const OverCall& call) { return call.aggregate.kind == AggregateKind::User; };
+    if (context.state().scope().disk == nullptr && std::ranges::none_of(calls_, is_hosted)) unpacked_.emplace();
     const auto forgetting = [this](const RowTable&, Slot slot) {
       cancel_deadline(slot);
       sums_.unload(slot);
@@ -139,6 +142,7 @@ class OverByTime final : public TimeOrderedOperator {
 
   void consume(const Ordered& rows) override {
     const std::size_t size = rows.batch.size();
+    if (unpacked_) unpacked_->pack_oldest([this](Slot slot) { pack_if_small(slot); });
     frames_->find_or_add(rows.keys.all(), sizeof(Frame), slots_);
     packed_.assign(rows.batch.columns_at(kept_), size);
     leaving_.assign(size, 0);
@@ -245,6 +249,8 @@ class OverByTime final : public TimeOrderedOperator {
     const RowKey partition = frames_->key(slot);
     const Frame& frame = head_in<Frame>(frames_->value(slot));
     const std::int64_t unseen = sums_.load(slot, partition).value_or(frame.first);
+    if (unpacked_) unpacked_->add(slot);
+    if (unpacked_ && frame.next > 0) unpacked_->note_reuse(frames_->size());
     if (unseen == frame.next) return;
     std::vector<std::string_view> rows;
     for (std::int64_t number = unseen; number < frame.next; ++number) rows.push_back(recent_.at(partition, number).bytes);
@@ -257,6 +263,13 @@ class OverByTime final : public TimeOrderedOperator {
     if (is_unstored_[slot]) return;
     is_unstored_[slot] = true;
     unstored_.push_back(slot);
+  }
+
+  void pack_if_small(Slot slot) {
+    constexpr std::int64_t kFewRows = 16;  // the objects of a larger accumulator are mostly values
+    if (!frames_->is_live(slot) || !sums_.is_loaded(slot) || head_in<Frame>(frames_->value(slot)).next > kFewRows) return;
+    if (is_unstored_[slot]) store_sums(slot);
+    sums_.unload(slot);
   }
 
   void store_changed_sums() {
@@ -307,6 +320,7 @@ class OverByTime final : public TimeOrderedOperator {
   bool small_sums_;
   std::vector<Slot> unstored_;  // partitions whose aggregates have changed since the last checkpoint
   std::vector<bool> is_unstored_;
+  std::optional<UnpackedSlots> unpacked_;  // empty with state on disk, which evicts whole partitions, and for user-defined functions
 
   // Scratch space, with one entry per row of the batch.
   std::vector<Slot> slots_;
