@@ -230,9 +230,12 @@ class Queries:
         rare = next(count for count in range(1, len(counts) + 2) if counts.count(count) <= 1)
         groups, ((key, _),) = self.aliased(select([(value, kind)], f"FROM {inner} GROUP BY {value} HAVING COUNT(*) = {rare}"))
         related = "WHERE " + self.equality(outers, inners)
+        counted = f"(SELECT COUNT({value}) FROM {inner} {related})"
+        # Without a common type, the equality has a constant. As in Flink, an uncorrelated count of no rows is NULL in streaming mode.
+        is_correlated = any(related.startswith(f"WHERE {column} ") for column, _ in outers)
         forms = [
             (f"(SELECT {guard('MAX')}({key}) FROM {groups})", kind),
             (f"(SELECT MIN({value}) FROM {inner} {self.maybe(related)})", kind),
-            (f"(SELECT COUNT({value}) FROM {inner} {related})", NUMBER),
+            (counted if is_correlated else f"COALESCE({counted}, 0)", NUMBER),
         ]
         return select([*self.some(outers, 2), self.chance.choice(forms)], "FROM " + outer)
