@@ -48,7 +48,7 @@ std::optional<SideComparison> in_scale_of(std::optional<SideComparison> plain, c
   return plain;
 }
 
-/// Returns true for a comparison such as `a.id < b.id`, which usually lists each pair once and excludes only half of them.
+/// Returns true for a comparison such as `a.id < b.id`, which lists each pair of a self-join once and excludes only half of the pairs.
 bool compares_namesakes(const SideComparison& comparison, const JoinSpec& spec, std::uint32_t stored_side) {
   const Expression& stored = comparison.stored.value;
   const Expression& probe = comparison.probe.value;
