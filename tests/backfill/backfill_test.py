@@ -296,7 +296,6 @@ class Edits(backfills.BackfillTest):
     @long_only
     def test_a_backfill_survives_the_loss_of_the_leader(self):
         self.begin(nodes=3)
-        self.wait_until(lambda: all(node.get("votes") for node in self.api("nodes")["nodes"]), "three voters")
         self.begin_slow_backfill(LARGE, rate=100)
         self.nodes[0].kill()
         self.expect_done()

@@ -26,7 +26,7 @@ class Failures(CatalogTest):
             os.kill(int(self.chance.choice(workers)), signal.SIGKILL)
 
     def test_a_full_catalog_does_not_prevent_a_failover(self):
-        self.start_voters()
+        self.start_cluster(3)
         created = 0
         for size in (60_000, 4000, 200, 1):
             while "error" not in self.attempt(f"CREATE SECRET s{created} AS '{'x' * size}'"):
@@ -37,7 +37,7 @@ class Failures(CatalogTest):
         self.sql("DROP SECRET s0")
 
     def test_the_catalog_survives_snapshots_and_the_loss_of_any_nodes(self):
-        self.start_voters()
+        self.start_cluster(3)
         self.kill(self.nodes[2])
         self.sql("CREATE VIEW answer AS SELECT 42;" + TICKS + "CREATE MATERIALIZED VIEW any_tick AS SELECT COUNT(*) > 0 FROM ticks")
         for turn in range(44):  # the log is compacted twice
@@ -62,7 +62,7 @@ class Failures(CatalogTest):
             self.refused("DROP TABLE ticks", "is used by", node=node)
 
     def test_random_failures_and_changes_of_both_jobs(self):
-        self.start_voters()
+        self.start_cluster(3)
         self.create_sales()
         self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
 
@@ -116,7 +116,7 @@ class Failures(CatalogTest):
         self.wait_until(lambda: all("ended_ms" in job for job in self.api("admin", "GET", "jobs")["jobs"]), "the end of the jobs")
 
     def test_a_jar_reaches_a_node_that_was_down_and_stays_while_it_is_used(self):
-        self.start_voters()
+        self.start_cluster(3)
         self.kill(self.nodes[2])
         source = self.folder / "Twice.java"
         source.write_text("public class Twice extends org.apache.flink.table.functions.ScalarFunction {"
@@ -181,7 +181,7 @@ class Failures(CatalogTest):
     @unittest.skipUnless(PREVIOUS, "needs the binary of the previous release in WEIR_PREVIOUS")
     def test_the_catalog_works_during_and_after_a_rolling_upgrade(self):
         with mock.patch.object(harness, "WEIR", PREVIOUS):
-            self.start_voters()
+            self.start_cluster(3)
             self.create_sales()
             self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
         for number in (2, 0, 1):
@@ -206,7 +206,7 @@ class StoredFunctions(CatalogTest):
             file.unlink()
 
         self.environment.update(python_environment(harness.WEIR), WEIR_PYTHON=sys.executable)
-        self.start_voters()
+        self.start_cluster(3)
         self.create_sales()
         self.sell()
         define("CREATE", 2, node=2)

@@ -49,10 +49,6 @@ class CatalogTest(TokensTest):
         rows = [(rest, len(group), sum(group.values()), min(group)) for rest, group in groups.items()]
         self.await_rows("SELECT rest, shops, qty, shop FROM by_rest", rows, **sender)
 
-    def start_voters(self):
-        self.start_cluster(3)
-        self.wait_until(lambda: all(node["votes"] for node in self.api("admin", "GET", "nodes")["nodes"]), "three voters")
-
     def leader(self):
         return next(int(node["name"][1:]) for node in json.loads(self.weir("nodes", "--json"))["nodes"] if node["leader"])
 

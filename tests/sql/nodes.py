@@ -36,7 +36,10 @@ class ClusterTest(ShopTest):
     work = ("--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms")
 
     def start_nodes(self, count, *options, each=(), data=""):
-        """`each` has further options for each node. `data` is the prefix of their data directories."""
+        """Returns when all nodes are up and the cluster tolerates as many failures as its size allows.
+
+        `each` has further options for each node. `data` is the prefix of their data directories.
+        """
         addresses = free_addresses(2 * count)
         self.environment["WEIR_NODE"] = ",".join(addresses[count:])
         self.nodes = []
@@ -45,6 +48,8 @@ class ClusterTest(ShopTest):
             places += each[i] if each else ()
             self.nodes.append(self.start("node", *places, *self.work, *options, *(["--join", addresses[0]] if i > 0 else [])))
             self.wait_for(self.nodes[i], lambda: self.nodes_up() == len(self.nodes), "the node")
+        if count >= 3:
+            self.wait_until(self.has_all_voters, "the voters")
 
     def plain_get(self, path):
         """The first node's response to a plain GET, or None. A poll through `weir` takes 30 ms of processor time."""
@@ -60,9 +65,19 @@ class ClusterTest(ShopTest):
             return response.read().decode() if response.status == 200 else None
         return None
 
-    def nodes_up(self):
+    def listed_nodes(self):
         said = self.plain_get("nodes") or self.weir("nodes", "--json", status=None)
-        return sum(node["status"] == "up" for node in json.loads(said)["nodes"]) if said.startswith("{") else 0
+        return json.loads(said)["nodes"] if said.startswith("{") else []
+
+    def nodes_up(self):
+        return sum(node["status"] == "up" for node in self.listed_nodes())
+
+    def has_all_voters(self):
+        """Votes are given one at a time. Between the first voter and the third, the quorum needs both of two."""
+        nodes = self.listed_nodes()
+        eligible = sum(node["eligible"] for node in nodes)
+        wanted = 5 if eligible >= 5 else 3 if eligible >= 3 else 1
+        return sum(node.get("votes", False) for node in nodes) >= wanted
 
     def queried_rows(self, query):
         """None while the view cannot be read."""

@@ -80,10 +80,6 @@ class Readers(backfills.BackfillTest):
         self.tls, self.ports = ssl.create_default_context(cafile=self.folder / "ca/ca.pem"), free_addresses(3)
         secure = "--token-file", "token", "--tls-certificate", "tls/n.pem", "--tls-key", "tls/n.key", "--tls-ca", "ca/ca.pem"
         self.start_nodes(3, *secure, each=[("--postgres", port) for port in self.ports])
-        self.wait_until(lambda: all(node.get("votes") for node in self.members()), "three voters")
-
-    def members(self):
-        return json.loads(self.weir("nodes", "--json"))["nodes"]
 
     def write_numbers(self):
         self.append("numbers/1.csv", [(self.written + i,) for i in range(5)])
@@ -98,7 +94,7 @@ class Readers(backfills.BackfillTest):
         elif change == "kill a worker":
             self.kill_a_worker()
         elif change == "kill the leader":
-            [leader] = (int(node["name"][1:]) for node in self.members() if node.get("leader"))
+            [leader] = (int(node["name"][1:]) for node in self.listed_nodes() if node.get("leader"))
             self.kill(self.nodes[leader])
             self.nodes[leader] = self.start(*self.nodes[leader].args[1:])
             self.wait_until(lambda: self.nodes_up() == 3, "the node")
