@@ -22,6 +22,7 @@ SHUFFLES = """CREATE TABLE t (k BIGINT, v BIGINT) WITH ('connector' = 'datagen',
 CREATE TABLE o WITH ('connector' = 'blackhole') AS SELECT v, COUNT(*) AS n FROM (SELECT k, LAST_VALUE(v) AS v FROM t GROUP BY k) GROUP BY v;
 """
 TENS = "(SELECT n AS m FROM t WHERE MOD(n, 10) = 0)"
+SAME_PARITY = "MOD(n, 2) = MOD(m, 2)"
 RATES = "(SELECT MOD(n / 100, 10) AS k, MAX(n) AS rate FROM t WHERE MOD(n, 100) = 0 GROUP BY MOD(n / 100, 10))"
 LATEST = "(SELECT MOD(n, {rows} / 2) AS k, MAX(n) AS v FROM t GROUP BY MOD(n, {rows} / 2))"
 # Each query with its result for a number of rows.
@@ -29,6 +30,8 @@ QUERIES = {
     "range join": (f"COUNT(*) FROM t JOIN {TENS} ON n BETWEEN m - 9 AND m", lambda rows: rows),
     "distance join": (f"COUNT(*) FROM t JOIN {TENS} ON ABS(n - m) <= 1", lambda rows: rows // 10 * 3 - 1),
     "OR join": (f"COUNT(*) FROM t JOIN {TENS} ON n = m OR n = m - 1", lambda rows: rows // 5),
+    "varying distance": (f"COUNT(*) FROM t JOIN {TENS} ON ABS(n - m) < MOD(m, 20) / 10", lambda rows: rows // 20),
+    "OR of ranges": (f"COUNT(*) FROM t JOIN {TENS} ON n = m - 5 OR ({SAME_PARITY} AND n BETWEEN m - 1 AND m)", lambda rows: rows // 5),
     "changing bound": ("COUNT(*) FROM t WHERE n > (SELECT AVG(n) FROM t)", lambda rows: rows // 2),
     "changing rates": (f"SUM(rate) FROM t JOIN {RATES} ON MOD(n, 10) = k", lambda rows: rows * (rows - 450)),
     "NOT EXISTS": ("COUNT(*) FROM t a WHERE NOT EXISTS (SELECT 1 FROM t b WHERE MOD(a.n, 20) = MOD(b.n, 20) AND b.n > a.n)", lambda _: 20),

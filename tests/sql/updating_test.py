@@ -24,6 +24,13 @@ CONDITIONS = [
     "a.x >= b.x AND (a.x < b.y OR b.y IS NULL)",
     "a.s = b.s OR b.id = 7 OR a.id = 9",
     "SUBSTR(a.s, 15) LIKE REPLACE(SUBSTR(b.s, 15), '7', '_') || '%'",
+    "ABS(a.x - b.y) < b.k + 2",
+    "a.d - b.x BETWEEN a.k - 2.5 AND b.k * 0.5",
+    "b.k <> 0 AND ABS(a.x - b.x) <= (b.y - b.x) / b.k",
+    "a.x IS NOT DISTINCT FROM b.y OR a.s = b.s",
+    "(a.k IS NOT DISTINCT FROM b.k AND a.x = b.y) OR a.s = b.s",
+    "(a.k = b.k AND a.x BETWEEN b.x AND b.y) OR a.s = b.s",
+    "(a.k = b.k AND a.s > b.s AND a.d < b.d - 240) OR (a.k = b.k + 1 AND a.x >= b.x AND (a.x < b.y OR b.y IS NULL))",
 ]
 BOUNDS = [
     "SELECT id, k FROM a WHERE x > (SELECT AVG(d) FROM b)",

@@ -19,11 +19,15 @@ enum class RangeSelectivity : std::uint8_t { None, OneInexactBound, OneBound, In
 struct ComparedEnds {
   std::optional<SideComparison> upper = {};
   std::optional<SideComparison> lower = {};
+  std::vector<SideComparison> equalities = {};  // the exact ones, which are never in `upper` or `lower`
 
   bool is_exact() const { return (!upper || !upper->conjunct.is_null()) && (!lower || !lower->conjunct.is_null()); }
-  bool has_stored_point() const { return is_exact() && (!upper || !lower || upper->stored.value == lower->stored.value); }
+  bool has_stored_point() const {
+    return equalities.empty() && is_exact() && (!upper || !lower || upper->stored.value == lower->stored.value);
+  }
   RangeSelectivity score() const {
     using enum RangeSelectivity;
+    if (!equalities.empty()) return Equality;
     const auto is_pattern = [](const std::optional<SideComparison>& one) {
       return one && (one->stored.is_pattern || one->probe.is_pattern);
     };
@@ -34,7 +38,7 @@ struct ComparedEnds {
     if (low.is_hashed != high.is_hashed || low.distance.has_value() != high.distance.has_value()) return None;
     const bool is_same_probe = upper->probe.value == lower->probe.value;
     if ((low.is_hashed || is_pattern(upper)) && (low.value != high.value || !is_same_probe)) return None;
-    if (low.is_hashed || is_pattern(upper)) return is_exact() ? Equality : InexactEquality;
+    if (low.is_hashed || is_pattern(upper)) return InexactEquality;
     if (columns_of(low.value) != columns_of(high.value) && !is_same_probe) return TwoBounds;
     return is_exact() ? Band : InexactBand;
   }
@@ -56,22 +60,14 @@ bool compares_namesakes(const SideComparison& comparison, const JoinSpec& spec, 
   return spec.sides[stored_side].type->fields()[stored.index()].name == spec.sides[1 - stored_side].type->fields()[probe.index()].name;
 }
 
-/// One equality of a composite key may exclude few rows, so the ends get the values of all others too.
-void add_other_equalities(ComparedEnds& ends, const std::vector<std::optional<SideComparison>>& uppers) {
-  for (const std::optional<SideComparison>& other : uppers) {
-    if (!other || !other->stored.is_hashed || other->conjunct.is_null() || other->conjunct == ends.upper->conjunct) continue;
-    for (SideComparison* const bound : {&*ends.upper, &*ends.lower}) {
-      bound->stored.other_keys.push_back(other->stored.value);
-      bound->probe.other_keys.push_back(other->probe.value);
-    }
-  }
-}
-
 ComparedEnds compared_ends_of(const Expression& condition, const JoinSpec& spec, std::uint32_t stored_side) {
   std::vector<std::optional<SideComparison>> uppers(1);
   std::vector<std::optional<SideComparison>> lowers(1);
-  for (const SideComparison& found : side_comparisons_of(condition, spec, stored_side))
-    (found.is_upper ? uppers : lowers).emplace_back(found);
+  std::vector<SideComparison> equalities;
+  for (const SideComparison& found : side_comparisons_of(condition, spec, stored_side)) {
+    if (!found.stored.is_hashed || found.conjunct.is_null()) (found.is_upper ? uppers : lowers).emplace_back(found);
+    else if (found.is_upper) equalities.push_back(found);
+  }
   const auto rank_of = [&](const ComparedEnds& ends) {
     const RangeSelectivity score = ends.score();
     const bool is_overlap = score == RangeSelectivity::TwoBounds && !compares_namesakes(*ends.upper, spec, stored_side) &&
@@ -83,14 +79,19 @@ ComparedEnds compared_ends_of(const Expression& condition, const JoinSpec& spec,
     for (const auto& lower : lowers)
       best = std::ranges::max(best, ComparedEnds{in_scale_of(upper, lower), in_scale_of(lower, upper)}, {}, rank_of);
   }
-  if (best.score() == RangeSelectivity::Equality) add_other_equalities(best, uppers);
+  best.equalities = std::move(equalities);
   return best;
 }
 
 JoinRanges::Alternative alternative_of(const ComparedEnds& ends) {
-  const auto probe_end = [](const std::optional<SideComparison>& bound) { return bound ? std::optional(bound->probe) : std::nullopt; };
-  return {{(ends.upper ? ends.upper : ends.lower)->stored, (ends.lower ? ends.lower : ends.upper)->stored},
-          {probe_end(ends.lower), probe_end(ends.upper)}};
+  const auto end_of = [](const std::optional<SideComparison>& bound, RangeEnd SideComparison::* side) {
+    return bound ? std::optional((*bound).*side) : std::nullopt;
+  };
+  constexpr auto kStored = &SideComparison::stored;
+  constexpr auto kProbe = &SideComparison::probe;
+  return {{end_of(ends.upper ? ends.upper : ends.lower, kStored), end_of(ends.lower ? ends.lower : ends.upper, kStored),
+           mapped(ends.equalities, kStored)},
+          {end_of(ends.lower, kProbe), end_of(ends.upper, kProbe), mapped(ends.equalities, kProbe)}};
 }
 
 /// Returns the branches of a disjunction that read both sides. The other branches become exceptions to the last of them.

@@ -4,6 +4,7 @@
 //   a.x BETWEEN b.low AND b.high  [x, x] and [low, high]    [low, high] and [x, x]
 //   a.x > b.average               [x, x] and (average, )    [average, average] and (, x)
 //   a.x = b.home OR a.x = b.work  one pair of points for each alternative
+//   a.k = b.k AND a.x < b.x       as without the equality, but within a part of the integers that k selects
 //
 // Every matching pair overlaps in some alternative. The reverse need not hold, so the join still tests its candidates.
 #pragma once

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include <weir/base/hash.hpp>
+#include <weir/rows/calls.hpp>
 
 namespace weir::rows {
 namespace {
@@ -20,13 +21,18 @@ Int128 position_of_real(double number) {
   return number < 0 ? -magnitude : magnitude;
 }
 
-Int128 position_of_number(const RangeEnd& end, double number, int inwards) {
+double number_at(const Vector& values, std::size_t row) {
+  if (values.storage() == Storage::Float) return values.values<float>()[row];
+  return values.storage() == Storage::Double ? values.values<double>()[row] : static_cast<double>(values.integer(row));
+}
+
+Int128 position_of_operand(const DistanceScale& scale, double number, double margin, int inwards) {
   constexpr double kRoundingError = 2e-15;  // relative; that of several operations on doubles
-  if (!end.distance) return position_of_real(number);
-  const double units = number / end.distance->unit;
-  const bool is_safe = units > end.distance->least && units < end.distance->most;
+  const double units = number / scale.unit;
+  const bool is_safe = units > scale.least && units < scale.most && std::abs(margin) < DistanceScale().most;
   if (!is_safe) return unbounded_position(inwards);
-  return position_of_real(units + end.distance->offset - inwards * kRoundingError * std::abs(units));
+  const double outwards = margin + DistanceScale::kFloatError * std::abs(margin) + kRoundingError * std::abs(units);
+  return position_of_real(units + scale.offset - inwards * outwards);
 }
 
 Int128 position_of_text(const RangeEnd& end, std::string_view text, int inwards) {
@@ -42,57 +48,74 @@ Int128 position_of_text(const RangeEnd& end, std::string_view text, int inwards)
 /// Only integers have a position for each value, so only they can exclude an end.
 Int128 position_of_value(const RangeEnd& end, const Vector& values, std::size_t row, int inwards) {
   switch (values.storage()) {
-    case Storage::Float: return position_of_number(end, values.values<float>()[row], inwards);
-    case Storage::Double: return position_of_number(end, values.values<double>()[row], inwards);
+    case Storage::Float:
+    case Storage::Double: return position_of_real(number_at(values, row));
     case Storage::Text: return position_of_text(end, values.values<Text>()[row].view(), inwards);
-    default:
-      if (end.distance) return position_of_number(end, static_cast<double>(values.integer(row)), inwards);
-      return std::clamp(values.integer(row), -JoinInterval::kHighest, JoinInterval::kHighest - 1) + (end.is_excluded ? inwards : 0);
+    default: return std::clamp(values.integer(row), -JoinInterval::kHighest, JoinInterval::kHighest - 1) + (end.is_excluded ? inwards : 0);
   }
 }
 
-/// Empty if one of the values is NULL.
-std::optional<Int128> position_of_keys(const RangeEnd& end, std::span<const VectorPtr> keys, std::size_t row) {
-  std::uint64_t hash = 0;
-  for (const VectorPtr& key : keys) {
-    if (key->is_null(row)) return std::nullopt;
-    const Int128 position = position_of_value(end, *key, row, 1);
-    hash = hash_join(hash_join(hash, static_cast<std::uint64_t>(position >> 64U)), static_cast<std::uint64_t>(position));
-  }
-  return static_cast<Int128>(hash);
+void append_expressions_of(const RangeEnd& end, Expressions& out) {
+  const auto guarded = [&](const Expression& value) {
+    return end.guards.empty() || !value.is_guarded() ? value : if_else(all_of(end.guards), value, null_of(value.type()));
+  };
+  out.push_back(guarded(end.value));
+  if (end.margin) out.push_back(guarded(end.margin->value));
+  out.insert(out.end(), end.unbounded_if.begin(), end.unbounded_if.end());
 }
 
-std::size_t value_count_of(const std::optional<RangeEnd>& end) { return end ? 1 + end->other_keys.size() + end->unbounded_if.size() : 0; }
-
-std::optional<Int128> position_of_end(const std::optional<RangeEnd>& end, std::span<const VectorPtr> values, std::size_t row, int inwards) {
+/// Removes the values of an end from the front of `values`. Empty if the row matches nothing.
+std::optional<Int128> take_position(const RangeEnd& end, std::span<const VectorPtr>& values, std::size_t row, int inwards) {
+  const std::span<const VectorPtr> operands = values.first(end.margin ? 2 : 1);
+  const std::span<const VectorPtr> conditions = values.subspan(operands.size(), end.unbounded_if.size());
+  values = values.subspan(operands.size() + conditions.size());
   const auto holds = [row](const VectorPtr& condition) { return !condition->is_null(row) && condition->integer(row) != 0; };
-  if (!end) return unbounded_position(inwards);
-  const std::size_t keys = 1 + end->other_keys.size();
-  if (std::ranges::any_of(values.subspan(keys, end->unbounded_if.size()), holds)) return unbounded_position(inwards);
-  if (keys > 1) return position_of_keys(*end, values.first(keys), row);
-  if (!values.front()->is_null(row)) return position_of_value(*end, *values.front(), row, inwards);
-  // A NULL can match only unbounded ends, which overlap any position.
-  return end->null_may_match ? std::optional(JoinInterval::kHighest) : std::nullopt;
+  if (std::ranges::any_of(conditions, holds)) return unbounded_position(inwards);
+  // Such a NULL can match only other NULLs, and unbounded ends, which overlap any position.
+  if (operands.front()->is_null(row) || operands.back()->is_null(row))
+    return end.null_may_match ? std::optional(JoinInterval::kHighest) : std::nullopt;
+  if (!end.distance) return position_of_value(end, *operands.front(), row, inwards);
+  const double margin = end.margin ? end.margin->factor * number_at(*operands.back(), row) : 0;
+  return position_of_operand(*end.distance, number_at(*operands.front(), row), margin, inwards);
+}
+
+std::uint64_t hash_of_position(Int128 position) {
+  return hash_join(hash_integer(static_cast<std::uint64_t>(position >> 64U)), static_cast<std::uint64_t>(position));
+}
+
+/// Returns a position whose upper 32 bits are a hash of the keys. The others preserve the order of the end, but may merge adjacent values.
+Int128 position_within(Int128 keys, const std::optional<RangeEnd>& end, Int128 position) {
+  constexpr Int128 kHalf = Int128{1} << 95U;
+  constexpr unsigned kDroppedTextBits = 25;  // of 120
+  if (end && end->value.type().storage() == Storage::Text) position >>= kDroppedTextBits;
+  return static_cast<std::int32_t>(hash_of_position(keys)) * (2 * kHalf) + (kHalf + std::clamp(position, -kHalf, kHalf - 1));
 }
 
 }  // namespace
 
-RangeEnds::RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high) : low_(std::move(low)), high_(std::move(high)) {
+RangeEnds::RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high, std::vector<RangeEnd> keys)
+    : low_(std::move(low)), high_(std::move(high)), keys_(std::move(keys)) {
   Expressions values;
-  for (const std::optional<RangeEnd>& end : {low_, high_}) {
-    if (!end) continue;
-    values.push_back(end->value);
-    values.insert(values.end(), end->other_keys.begin(), end->other_keys.end());
-    values.insert(values.end(), end->unbounded_if.begin(), end->unbounded_if.end());
-  }
+  if (low_) append_expressions_of(*low_, values);
+  if (high_) append_expressions_of(*high_, values);
+  for (const RangeEnd& key : keys_) append_expressions_of(key, values);
   evaluator_ = Evaluator(values);
 }
 
 std::optional<JoinInterval> RangeEnds::of(std::size_t row) const {
-  const std::optional<Int128> low = position_of_end(low_, values_, row, 1);
-  const std::optional<Int128> high = position_of_end(high_, std::span(values_).subspan(value_count_of(low_)), row, -1);
+  std::span<const VectorPtr> values = values_;
+  const std::optional<Int128> low = low_ ? take_position(*low_, values, row, 1) : unbounded_position(1);
+  const std::optional<Int128> high = high_ ? take_position(*high_, values, row, -1) : unbounded_position(-1);
   if (!low || !high) return std::nullopt;
-  return JoinInterval{*low, *high};
+  std::optional<Int128> keys;
+  for (const RangeEnd& key : keys_) {
+    const std::optional<Int128> position = take_position(key, values, row, 1);
+    if (!position) return std::nullopt;
+    keys = keys ? hash_join(hash_of_position(*keys), hash_of_position(*position)) : *position;
+  }
+  if (!keys) return JoinInterval{*low, *high};
+  if (!low_ && !high_) return JoinInterval{*keys, *keys};
+  return JoinInterval{position_within(*keys, low_, *low), position_within(*keys, high_, *high)};
 }
 
 }  // namespace weir::rows

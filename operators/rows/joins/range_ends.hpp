@@ -17,6 +17,8 @@ struct JoinInterval {
 
 /// Maps an operand of a difference to the double `value / unit + offset`, which is rounded outwards.
 struct DistanceScale {
+  static constexpr double kFloatError = 1e-6;  // relative; a difference of FLOAT values is rounded
+
   double unit = 1;
   double offset = 0;
   /// Outside these limits of `value / unit`, the difference may wrap around, so the end is unbounded.
@@ -24,33 +26,43 @@ struct DistanceScale {
   double most = 1e300;
 };
 
+/// An allowed difference that a row supplies. It moves the end outwards by `value * factor`.
+struct DistanceMargin {
+  Expression value;
+  double factor = 1;
+};
+
+/// All expressions are over the side's own columns.
 struct RangeEnd {
-  Expression value;  // of the side's own columns
+  Expression value;
   bool is_excluded = false;
   bool is_hashed = false;                      // it is only compared for equality
   bool is_pattern = false;                     // it stands for all strings that begin with its text before the first wildcard
   std::optional<DistanceScale> distance = {};  // set if it is an operand of a difference
+  std::optional<DistanceMargin> margin = {};   // only with `distance`
   Expressions unbounded_if = {};               // conditions under which the comparison need not hold
-  bool null_may_match = false;                 // the other side has such conditions
-  Expressions other_keys = {};                 // the values of further equalities, which are hashed together with it
+  bool null_may_match = false;                 // the other side has such conditions, or NULL equals NULL
+  Expressions guards = {};                     // conditions of a match, without which the value might fail
 };
 
 /// Not thread-safe.
 class RangeEnds {
  public:
-  RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high);
+  /// `keys` are the values of equalities. Each combination of them gets a part of the integers, within which the ends lie.
+  RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high, std::vector<RangeEnd> keys = {});
   void open(const OperatorContext& task) { evaluator_.open(task); }
 
   /// Throws PermanentFailure as an Evaluator does.
   void assign(const Vectors& columns, std::size_t size) { values_ = evaluator_.evaluate(columns, size); }
-  /// Empty if the row matches nothing because an end is NULL.
+  /// Empty if the row matches nothing because an end or a key is NULL.
   std::optional<JoinInterval> of(std::size_t row) const;
 
  private:
   std::optional<RangeEnd> low_;
   std::optional<RangeEnd> high_;
+  std::vector<RangeEnd> keys_;
   Evaluator evaluator_;
-  Vectors values_;  // for each end that exists, its value, its other keys and its conditions
+  Vectors values_;  // for each end that exists and then for each key: its value, its margin if it has one, and its `unbounded_if`
 };
 
 }  // namespace weir::rows

@@ -71,6 +71,7 @@ class ComparisonFinder {
 
   void read(const Expression& conjunct) {
     if (conjunct.is_call("OR")) return read_disjunction(conjunct);
+    if (conjunct.is_call("NOT") && conjunct.argument(0).is_call("IS DISTINCT FROM")) return read_not_distinct(conjunct);
     if (!conjunct.is_call() || conjunct.arguments().size() < 2) return;
     const Expression& a = conjunct.argument(0);
     const Expression& b = conjunct.argument(1);
@@ -82,32 +83,67 @@ class ComparisonFinder {
     }
   }
 
+  /// Call it after all conjuncts have been read. A conjunct of one side, such as `a.n <> 0`, may be what keeps an end from failing.
+  void add_guard(const Expression& conjunct) {
+    if (conjunct.is_guarded()) return;
+    const std::optional<Expression> stored = within(stored_side_, conjunct);
+    const std::optional<Expression> probe = within(1 - stored_side_, conjunct);
+    for (SideComparison& comparison : found) {
+      if (stored) comparison.stored.guards.push_back(*stored);
+      if (probe) comparison.probe.guards.push_back(*probe);
+    }
+  }
+
   std::vector<SideComparison> found;
 
  private:
   void read_order(const Expression& conjunct, const Expression& less, const Expression& greater) {
-    if (greater.is_constant()) return read_distance(uncast_number(less), greater, 1);
-    if (less.is_constant()) return read_distance(uncast_number(greater), less, -1);
     const bool is_equal = conjunct.is_call("=");
-    if (!add({.value = less, .is_hashed = is_equal}, {.value = greater, .is_hashed = is_equal})) return;
-    found.back().probe.is_excluded = !conjunct.name().ends_with('=');
-    found.back().conjunct = conjunct;
+    if (add({.value = less, .is_hashed = is_equal}, {.value = greater, .is_hashed = is_equal})) {
+      found.back().probe.is_excluded = !conjunct.name().ends_with('=');
+      found.back().conjunct = conjunct;
+      return;
+    }
+    read_distance(uncast_number(less), greater, 1);
+    read_distance(uncast_number(greater), less, -1);
+  }
+
+  void read_not_distinct(const Expression& conjunct) {
+    const auto end_of = [&](std::size_t operand) {
+      return RangeEnd{.value = conjunct.argument(0).argument(operand), .is_hashed = true, .null_may_match = true};
+    };
+    for (const std::size_t less : {0U, 1U}) {
+      if (add(end_of(less), end_of(1 - less))) found.back().conjunct = conjunct;
+    }
   }
 
   /// Reads `sign * value <= sign * bound`.
   void read_distance(const Expression& value, const Expression& bound, int sign) {
-    constexpr double kFloatError = 1e-6;  // relative
     const bool is_absolute = value.is_call("ABS") && sign > 0;
     const Expression difference = is_absolute ? uncast_number(value.argument(0)) : value;
     const std::optional<DifferenceOperands> operands = operands_of_difference(difference);
     if (!operands || bound.is_null()) return;
     const DataType& type = bound.type();
-    double most = sign * (type.is_real() ? bound.value().real() : static_cast<double>(bound.value().integer()) / units_in_one_of(type));
+    const DistanceMargin margin{bound, sign / units_in_one_of(type)};
     // The difference may have been rounded or truncated to its last digit.
-    most += kFloatError * std::abs(most) + (difference.type().is_exact() ? 1 / units_in_one_of(difference.type()) : 0);
+    double most = difference.type().is_exact() ? 1 / units_in_one_of(difference.type()) : 0;
+    if (bound.is_constant()) {
+      const double constant = margin.factor * (type.is_real() ? bound.value().real() : static_cast<double>(bound.value().integer()));
+      most += constant + DistanceScale::kFloatError * std::abs(constant);
+    }
     if (!std::isfinite(most)) return;
-    if (sign > 0) add(operands->minuend, operands->subtrahend, most);
-    if (sign < 0 || is_absolute) add(operands->subtrahend, operands->minuend, most);
+    const auto add_within = [&](const RangeEnd& less, const RangeEnd& greater) {
+      if (add(less, greater, most) && !bound.is_constant() && !set_margin(found.back(), margin)) found.pop_back();
+    };
+    if (sign > 0) add_within(operands->minuend, operands->subtrahend);
+    if (sign < 0 || is_absolute) add_within(operands->subtrahend, operands->minuend);
+  }
+
+  /// Returns false unless the margin reads exactly one side.
+  bool set_margin(SideComparison& comparison, const DistanceMargin& margin) const {
+    if (const auto stored = within(stored_side_, margin.value)) comparison.stored.margin = {*stored, margin.factor};
+    else if (const auto probe = within(1 - stored_side_, margin.value)) comparison.probe.margin = {*probe, margin.factor};
+    return comparison.stored.margin || comparison.probe.margin;
   }
 
   void read_disjunction(const Expression& disjunction) {
@@ -162,7 +198,9 @@ class ComparisonFinder {
 
 std::vector<SideComparison> side_comparisons_of(const Expression& condition, const JoinSpec& spec, std::uint32_t stored_side) {
   ComparisonFinder finder(spec, stored_side);
-  for (const Expression& conjunct : conjuncts_of(condition)) finder.read(conjunct);
+  const Expressions conjuncts = conjuncts_of(condition);
+  for (const Expression& conjunct : conjuncts) finder.read(conjunct);
+  for (const Expression& conjunct : conjuncts) finder.add_guard(conjunct);
   return std::move(finder.found);
 }
 

@@ -1,8 +1,9 @@
 // Finds the comparisons between the two sides of a join that follow from its condition.
 //
 //   conjunct                          comparisons
-//   a.x < b.y                         itself; an equality is two comparisons
+//   a.x < b.y                         itself; an equality is two comparisons, also with IS NOT DISTINCT FROM
 //   ABS(a.x - b.y) < 5                a.x <= b.y + 5 and a.x >= b.y - 5; likewise without ABS, and for TIMESTAMPDIFF
+//   ABS(a.x - b.y) < b.z              the same, with the margin b.z on the ends of b
 //   a.s LIKE b.pattern                a.s is within the strings that have the pattern's prefix; likewise for STARTSWITH
 //   a.x < b.y OR b.y IS NULL          those of the one branch that reads both sides, with an unbounded end where another branch holds
 #pragma once
