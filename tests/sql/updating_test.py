@@ -44,6 +44,7 @@ WINDOWS = [
     "SELECT id, COUNT(DISTINCT k) OVER () FROM a",
     "SELECT id, RANK() OVER (PARTITION BY k ORDER BY x / 20) FROM a",
     "SELECT id, COUNT(*) OVER () + SUM(id) OVER () + COUNT(x) FILTER (WHERE id > 300) OVER () FROM a",
+    "SELECT id, SUM(x) OVER (PARTITION BY k RANGE BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING) FROM a",
     "SELECT id, MIN(y) OVER (ORDER BY x ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING) FROM a",
     "SELECT id, ROW_NUMBER() OVER (ORDER BY x DESC, id) FROM a",
     "SELECT id, MAX(x) OVER w - MIN(y) OVER w + COUNT(d) OVER w FROM a WINDOW w AS (PARTITION BY k ORDER BY id ROWS 20 PRECEDING)",
@@ -104,8 +105,12 @@ class Updating(ChangelogTest):
         self.add_random_table("a", 400)
         rows = self.reference.execute("SELECT id, k, x FROM a").fetchall()
         median = "SELECT k, CAST(2 * PERCENTILE(x, 0.5) AS BIGINT) FROM a WHERE k >= 0 GROUP BY k"
-        medians = [(key, int(2 * statistics.median(x for _, k, x in rows if k == key and x is not None))) for key in (0, 1)]
-        self.check([*WINDOWS, median], results={median: medians, WINDOWS[1]: [(row[0], 2) for row in rows]})
+        values = {key: [x for _, k, x in rows if k == key and x is not None] for key in (0, 1)}
+        medians = {key: int(2 * statistics.median(xs)) for key, xs in values.items()}
+        both = "SELECT id, CAST(2 * PERCENTILE(x, 0.5) OVER w AS BIGINT) + AVG(x) OVER w FROM a WHERE k >= 0 WINDOW w AS (PARTITION BY k)"
+        results = {median: list(medians.items()), WINDOWS[1]: [(row[0], 2) for row in rows]}
+        results[both] = [(i, medians[k] + int(statistics.mean(values[k]))) for i, k, _ in rows if k is not None]
+        self.check([*WINDOWS, median, both], results=results)
 
     def test_percentiles_of_windows_with_many_slices(self):
         rows = [{"id": i // 10 + self.chance.randrange(3), "x": self.chance.randrange(500)} for i in range(1000)]

@@ -1,45 +1,29 @@
 // In a row's head, `time` is when the row was written, and `number` is its measure for a RANGE. Its note holds the packed results that were
 // emitted for it; a row beyond the rank limit has none.
 //
-// After each batch, the ranges of rows that its changes can affect are recomputed, and the results that differ are emitted.
+// After each batch, the operator finds the ranges of rows that its changes can affect, and OverResults recomputes them.
 #include <weir/rows/over_operators.hpp>
 
 #include <algorithm>
 #include <limits>
-#include <map>
 #include <numeric>
 #include <utility>
 
-#include <weir/base/mapped.hpp>
-#include <weir/rows/accumulator.hpp>
 #include <weir/rows/consolidation.hpp>
-#include <weir/rows/frame_extreme.hpp>
-#include <weir/rows/frame_magnitudes.hpp>
-#include <weir/rows/over_frames.hpp>
-#include <weir/rows/packed_emitter.hpp>
+#include <weir/rows/over_results.hpp>
 #include <weir/rows/partition_totals.hpp>
 
 namespace weir::rows {
 namespace {
 
-/// Returns the NTILE (from 1) of a position (from 0). The first tiles have one row more than the others.
-std::int64_t tile_of(std::int64_t position, std::int64_t rows, std::int64_t tiles) {
-  const std::int64_t small = rows / tiles;
-  const std::int64_t in_large = rows % tiles * (small + 1);
-  return 1 + (position < in_large ? position / (small + 1) : rows % tiles + (position - in_large) / small);
-}
-
 bool is_rank_from_first(const OverCall& call) { return call.kind >= OverCall::Kind::RowNumber && call.kind <= OverCall::Kind::DenseRank; }
 
-bool is_sliding_extreme(const OverCall& call, const OverFrame& frame) {
-  const AggregateKind kind = call.aggregate.kind;
-  return call.kind == OverCall::Kind::Aggregate && frame.from && (kind == AggregateKind::Min || kind == AggregateKind::Max);
+/// Without ORDER BY, all rows are peers, so any RANGE is the whole partition.
+OverFrame simplified_frame(const OverFrame& frame, const RowOrder& order) {
+  return frame.unit == OverFrame::Unit::Range && order.columns.empty() ? OverFrame{.from = {}, .to = {}} : frame;
 }
 
-std::vector<AggregateCall> accumulated_among(std::vector<OverCall> calls, const OverFrame& frame) {
-  std::erase_if(calls, [&](const OverCall& call) { return is_sliding_extreme(call, frame); });
-  return aggregates_among(calls);
-}
+bool is_aggregate(const OverCall& call) { return call.kind == OverCall::Kind::Aggregate; }
 
 class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
  public:
@@ -47,42 +31,37 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
       : PartitionedOperator(spec.partitioning),
         at_end_(spec.at_end),
         limit_(spec.limit),
-        frame_(spec.frame),
+        frame_(simplified_frame(spec.frame, order)),
         calls_(spec.calls),
-        aggregates_(accumulated_among(calls_, frame_)),
-        functions_(aggregates_, partitioning().input->fields(), frame_.from ? RowType::Signs::Some : RowType::Signs::None),
-        small_sums_(keeps_no_values(aggregates_, RowType::Signs::None)),
-        sliding_(functions_.make()),
-        magnitudes_(aggregates_, partitioning().input->fields()),
-        sorted_(order) {
+        sorted_(order),
+        results_(spec, frame_, sorted_, out_) {
     if (frame_.unit == OverFrame::Unit::Range && (frame_.from.value_or(0) != 0 || frame_.to.value_or(0) != 0))
       measured_ = order.columns.at(0);
-    const bool are_peers = frame_.unit == OverFrame::Unit::Range && order.columns.empty();
-    has_one_result_ = aggregates_.size() == calls_.size() && !frame_.from && (!frame_.to || are_peers);
-    if (has_one_result_ && !at_end_ && PartitionTotals::can_maintain(aggregates_, partitioning().input->fields()))
-      totals_.emplace(aggregates_, partitioning().input->fields(), sorted_);
+    has_one_result_ = std::ranges::all_of(calls_, is_aggregate) && !frame_.from && !frame_.to;
+    const std::vector<AggregateCall> aggregates = aggregates_among(calls_);
+    if (has_one_result_ && !at_end_ && PartitionTotals::can_maintain(aggregates, partitioning().input->fields()))
+      totals_.emplace(aggregates, partitioning().input->fields(), sorted_);
     only_counts_rows_ = !limit_ && std::ranges::all_of(calls_, [](const OverCall& call) {
       return call.kind == OverCall::Kind::RowNumber || call.kind == OverCall::Kind::Rank;
     });
-    const Fields& output = partitioning().output->fields();
-    result_fields_.assign(output.end() - static_cast<std::ptrdiff_t>(calls_.size()), output.end());
   }
 
   void open(OperatorContext& context) override {
     PartitionedOperator::open(context);
-    functions_.open(context);
+    results_.open(context);
     out_.open(context, partitioning().output);
     sorted_.open(context.state(), partitioning(),
                  {.restored =
                       [this](Slot partition, const SortedPartitions::Head& head) {
                         written(partition, head.time);
+                        loaded_rows_ += sorted_.table().is_paging() ? 1 : 0;
                         if (at_end_) waiting_.set(partition, 0);
                       },
                   .gone =
                       [this](Slot partition) {
                         cancel_expiry(partition);
                         waiting_.cancel(partition);
-                        prefixes_.erase(partition);
+                        results_.forget(partition);
                         if (totals_) totals_->erase(partition);
                       },
                   .on_disk = rows_on_disk(),
@@ -92,14 +71,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
   }
   void catch_up() override { end_batch(); }
 
-  /// A step recomputes each row at most once. If a change affects many rows, it is therefore much cheaper to take about as many changes at
-  /// once as there are rows. The task cannot find that size by trial, since the cost grows linearly until the changes overlap.
-  std::size_t wanted_records() const override {
-    constexpr std::size_t kLeastSaving = 16;  // a factor that justifies a long step
-    const std::size_t rows = sorted_.table().size();
-    const std::size_t wanted = std::min(rows, kLargestMiniBatch);
-    return !sorted_.table().is_on_disk() && rows_per_change_ * wanted >= kLeastSaving * rows ? wanted : 0;
-  }
+  std::size_t wanted_records() const override { return wanted_records_; }
 
   void process(BatchPtr batch, std::uint32_t input) override {
     const RowBatch& in = rows_of(*batch);
@@ -108,19 +80,21 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     const std::int64_t now = begin_batch();
     std::size_t row = 0;
     do {
+      const std::size_t first = row;
       for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
       const std::vector<RowRange> ranges = at_end_ ? std::vector<RowRange>() : affected_ranges();
-      recompute(ranges);
+      results_.recompute(ranges);
       if (has_one_result_ && !ranges.empty()) {
         const std::vector<RowRange> outdated = with_outdated_result(ranges);
         // The stored rows behind a change are read again even if the result stays the same. Appended rows alone need no large batches.
         const std::size_t computed = rows_in(ranges) + rows_in(outdated);
         const auto inserted = static_cast<std::size_t>(std::ranges::count(signs_, Sign{1}));
         rows_per_change_ = (computed - std::min(computed, inserted)) / ranges.size();
-        recompute(outdated);
+        results_.recompute(outdated);
       }
       if (const auto updated = totals_ ? totals_->end_step(out_) : std::nullopt)
         rows_per_change_ = ranges.empty() ? *updated : std::max(rows_per_change_, *updated);
+      if (step_partitions_ > 0) wanted_records_ = records_that_amortize(row - first);
       end_step();
     } while (row < in.size() && !context().output_full());
     end_batch();
@@ -131,7 +105,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     if (time != EventTime::max()) return Progress::Done;
     std::vector<RowRange> whole;
     waiting_.wake_some(0);
-    for (std::size_t rows = 0, bytes = 0; rows < kRowsAtOnce && bytes < kStepBytes && waiting_.earliest();) {
+    for (std::size_t rows = 0, bytes = 0; rows < OverResults::kRowsAtOnce && bytes < kStepBytes && waiting_.earliest();) {
       const Slot partition = waiting_.take_due(0);
       if (partition == kNoSlot) break;  // the next partition is on disk
       const SlotSequence& all = sorted_.rows(partition);
@@ -139,30 +113,16 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
       rows += all.size();
       bytes += all.empty() ? 0 : all.size() * sorted_.row(all.at(0)).size();
     }
-    recompute(whole);
+    results_.recompute(whole);
     end_step();
-    for (const RowRange& range : whole) prefixes_.erase(range.partition);
+    for (const RowRange& range : whole) results_.forget(range.partition);
     return waiting_.earliest() ? Progress::More : Progress::Done;
   }
 
  private:
+  using RowRange = OverResults::RowRange;
+
   static constexpr std::size_t kRowsPerStep = 1 << 20;  // potentially changed rows between checks for room in the output
-  static constexpr std::size_t kRowsAtOnce = 1 << 14;   // rows unpacked at a time, unless a single range has more
-
-  /// A range of a partition's rows to recompute, and the wider range that must be unpacked for it.
-  struct RowRange {
-    Slot partition = kNoSlot;
-    Positions computed = {};
-    Positions loaded = {};
-    std::size_t loaded_at = 0;  // their offset among all unpacked rows
-
-    std::size_t row_of(std::size_t position) const { return loaded_at + position - loaded.first; }
-  };
-  /// The accumulator of a partition's rows before `end`.
-  struct Prefix {
-    std::size_t end = 0;
-    Accumulator sums;
-  };
 
   static std::size_t rows_in(const std::vector<RowRange>& ranges) {
     std::size_t rows = 0;
@@ -194,7 +154,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
 
   void note_change(const PartitionTotals::Change& change, const RowBatch& in, std::size_t row) {
     if (totals_ && totals_->apply(change, in, row)) {
-      prefixes_.erase(change.partition);
+      results_.forget(change.partition);
       return;
     }
     changed_.emplace_back(change.partition, change.stored);
@@ -207,12 +167,16 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     if (std::exchange(step_of_[partition], step_) != step_ && step_partitions_++ > 0) reachable_ += sorted_.rows(partition).size();
   }
 
-  void recompute(std::vector<RowRange> row_ranges) {
-    for (std::size_t first = 0, end = 0; first < row_ranges.size(); first = end) {
-      for (; end < row_ranges.size() && loaded_.size() < kRowsAtOnce; ++end) load(row_ranges[end]);
-      compute(std::span(row_ranges).subspan(first, end - first));
-      loaded_.clear();
-    }
+  /// A step recomputes and loads each row at most once. If a change affects many rows, it is therefore much cheaper to take about as many
+  /// changes at once as there are rows. The task cannot find that size by trial, since the cost grows linearly until the changes overlap.
+  /// `changes` is the size of the step that is ending.
+  std::size_t records_that_amortize(std::size_t changes) const {
+    constexpr std::size_t kLeastSaving = 16;            // a factor that justifies a long step
+    constexpr std::size_t kMostLoadedPartitions = 128;  // a batch has all its partitions in memory at once
+    const std::size_t rows = sorted_.table().size();
+    const std::size_t wanted = std::min(rows, kLargestMiniBatch);
+    if ((rows_per_change_ + loaded_rows_ / step_partitions_) * wanted < kLeastSaving * rows) return 0;
+    return sorted_.table().is_on_disk() ? std::min(wanted, changes * kMostLoadedPartitions / step_partitions_) : wanted;
   }
 
   void end_step() {
@@ -221,7 +185,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     changed_.clear();
     signs_.clear();
     ++step_;
-    reachable_ = step_partitions_ = 0;
+    reachable_ = step_partitions_ = loaded_rows_ = 0;
   }
 
   /// Returns the affected ranges, sorted and disjoint within each partition.
@@ -231,7 +195,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     for (const auto& [partition, row] : changed_) {
       reached.push_back(
           {partition, has_one_result_ ? rows_from(partition, row) : OverFrames(sorted_, partition, frame_).affected_by(row, calls_)});
-      if (!frame_.from && !aggregates_.empty()) drop_prefixes_beyond(partition, sorted_.position_of(partition, row));
+      results_.note_change(partition, row);
     }
     if (only_counts_rows_) end_where_ranks_agree(reached);
     if (!limit_ && !reached.empty()) rows_per_change_ = rows_in(reached) / reached.size();
@@ -323,166 +287,6 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     }
   }
 
-  void drop_prefixes_beyond(Slot partition, std::size_t end) {
-    const auto found = prefixes_.find(partition);
-    while (found != prefixes_.end() && !found->second.empty() && found->second.back().end > end) found->second.pop_back();
-  }
-
-  void load(RowRange& range) {
-    const SlotSequence& rows = sorted_.rows(range.partition);
-    const OverFrames frames(sorted_, range.partition, frame_);
-    const auto [first, end] = range.computed;
-    const auto extend = [&](std::size_t from, std::size_t to) {
-      range.loaded = {std::min(range.loaded.first, from), std::max(range.loaded.end, to)};
-    };
-    range.loaded = range.computed;
-    for (const OverCall& call : calls_) {
-      if (call.offset) extend(0, rows.size());
-      else if (call.kind == OverCall::Kind::Shift) extend(frames.moved(first, call.number), frames.moved(end, call.number));
-    }
-    if (std::ranges::count(calls_, OverCall::Kind::Aggregate, &OverCall::kind) > 0) {
-      Positions frame = frames.frame_of(first, rows.at(first));
-      if (!frame_.from) {
-        drop_prefixes_beyond(range.partition, frame.end);
-        std::vector<Prefix>& prefixes = prefixes_[range.partition];
-        if (prefixes.empty()) prefixes.push_back({0, functions_.make()});
-        frame.first = prefixes.back().end;
-      }
-      extend(frame.first, frames.frame_of(end - 1, rows.at(end - 1)).end);
-    }
-    range.loaded_at = loaded_.size();
-    rows.copy(range.loaded.first, range.loaded.end, loaded_);
-  }
-
-  void compute(std::span<const RowRange> row_ranges) {
-    for (const Slot row : loaded_) rows_.push_back(sorted_.row(row));
-    const Vectors columns = unpacked_columns(partitioning().input->fields(), rows_);
-    auto sums = mapped(aggregates_, [](const AggregateCall& call) { return Vector(call.type); });
-    std::vector<Vector> results = vectors_for(result_fields_);
-    for (const RowRange& range : row_ranges) {
-      if (!sums.empty()) aggregate(range, columns, sums);
-      for (std::size_t index = 0; index < calls_.size(); ++index) {
-        if (calls_[index].kind == OverCall::Kind::Shift) shift(range, calls_[index], columns, results[index]);
-        else if (is_sliding_extreme(calls_[index], frame_)) extreme(range, calls_[index], columns, results[index]);
-        else if (calls_[index].kind != OverCall::Kind::Aggregate) rank(range, index, results[index]);
-      }
-    }
-    functions_.collect_results(sums);
-    auto sum = sums.begin();
-    for (std::size_t index = 0; index < calls_.size(); ++index) {
-      if (calls_[index].kind == OverCall::Kind::Aggregate && !is_sliding_extreme(calls_[index], frame_)) results[index] = std::move(*sum++);
-    }
-    const std::size_t count = results.front().size();
-    packed_.assign(share(std::move(results)), count);
-    send_differences(row_ranges);
-  }
-
-  void aggregate(const RowRange& range, const Vectors& columns, std::vector<Vector>& out) {
-    const OverFrames frames(sorted_, range.partition, frame_);
-    std::vector<Prefix>* const prefixes = frame_.from ? nullptr : &prefixes_[range.partition];
-    Positions held;
-    functions_.clear(sliding_);
-    magnitudes_.clear();
-    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
-      const Positions frame = frames.frame_of(position, loaded_[range.row_of(position)]);
-      if (prefixes != nullptr) {
-        functions_.request_results(extended_prefix(*prefixes, frame.end, range, columns), out);
-        continue;
-      }
-      if (magnitudes_.slide(columns, range.row_of(frame.first), range.row_of(std::max(frame.first, frame.end)))) {
-        functions_.clear(sliding_);
-        held = {};
-      }
-      const std::size_t leaving = std::min(frame.first, held.end) - held.first;
-      if (leaving > 0) functions_.retract(sliding_, columns, range.row_of(held.first), leaving);
-      held = {frame.first, std::max(frame.first, held.end)};
-      if (frame.end > held.end) functions_.add(sliding_, columns, range.row_of(held.end), frame.end - held.end);
-      held.end = std::max(held.end, frame.end);
-      functions_.request_results(sliding_, out);
-    }
-  }
-
-  /// Extends the last prefix to `end`. Copies are kept at intervals, so that a change near the end of a long partition need not start from
-  /// its first row.
-  const Accumulator& extended_prefix(std::vector<Prefix>& prefixes, std::size_t end, const RowRange& range, const Vectors& columns) {
-    constexpr std::size_t kRowsBetweenCopies = 64;
-    const std::size_t copied = prefixes.size() > 1 ? prefixes[prefixes.size() - 2].end : 0;
-    if (small_sums_ && prefixes.back().end >= copied + kRowsBetweenCopies) {
-      Prefix copy{prefixes.back().end, functions_.make()};
-      functions_.merge(copy.sums, prefixes.back().sums);
-      prefixes.push_back(std::move(copy));
-    }
-    Prefix& last = prefixes.back();
-    if (end > last.end) functions_.add(last.sums, columns, range.row_of(last.end), end - last.end);
-    last.end = end;
-    return last.sums;
-  }
-
-  void extreme(const RowRange& range, const OverCall& call, const Vectors& columns, Vector& out) const {
-    const OverFrames frames(sorted_, range.partition, frame_);
-    FrameExtreme best(call.aggregate, columns);
-    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
-      const Positions frame = frames.frame_of(position, loaded_[range.row_of(position)]);
-      best.append_result(range.row_of(frame.first), range.row_of(std::max(frame.first, frame.end)), out);
-    }
-  }
-
-  void shift(const RowRange& range, const OverCall& call, const Vectors& columns, Vector& out) const {
-    const std::size_t size = sorted_.rows(range.partition).size();
-    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
-      const std::size_t row = range.row_of(position);
-      if (call.offset && columns[*call.offset]->is_null(row)) {
-        out.push_null();
-        continue;
-      }
-      const Int128 other = Int128{position} + call.number * (call.offset ? columns[*call.offset]->integer(row) : 1);
-      if (other >= 0 && other < Int128{size}) out.append(*columns[call.value], range.row_of(static_cast<std::size_t>(other)), 1);
-      else if (call.fallback) out.append(*columns[*call.fallback], row, 1);
-      else out.push_null();
-    }
-  }
-
-  void rank(const RowRange& range, std::size_t index, Vector& out) const {
-    const OverCall& call = calls_[index];
-    const OverFrames frames(sorted_, range.partition, frame_);
-    const std::size_t size = sorted_.rows(range.partition).size();
-    Int128 dense = call.kind == OverCall::Kind::DenseRank ? dense_rank_before(range, index) : 0;
-    Positions peers;
-    for (std::size_t position = range.computed.first; position < range.computed.end; ++position) {
-      if (position >= peers.end) peers = frames.peers_of(position, loaded_[range.row_of(position)]);
-      switch (call.kind) {
-        case OverCall::Kind::RowNumber: out.push_integer(position + 1); break;
-        case OverCall::Kind::Rank: out.push_integer(peers.first + 1); break;
-        case OverCall::Kind::DenseRank: out.push_integer(position == peers.first ? ++dense : dense); break;
-        case OverCall::Kind::PercentRank:
-          out.push(size > 1 ? static_cast<double>(peers.first) / static_cast<double>(size - 1) : 0.0);
-          break;
-        case OverCall::Kind::CumeDist: out.push(static_cast<double>(peers.end) / static_cast<double>(size)); break;
-        default: out.push_integer(tile_of(static_cast<std::int64_t>(position), static_cast<std::int64_t>(size), call.number));
-      }
-    }
-  }
-
-  Int128 dense_rank_before(const RowRange& range, std::size_t index) const {
-    if (range.computed.first == 0) return 0;
-    std::string_view results = sorted_.note(sorted_.rows(range.partition).at(range.computed.first - 1));
-    for (std::size_t before = 0; before < index; ++before) take_value(results, result_fields_[before].type);
-    return unpack_integer(results);
-  }
-
-  void send_differences(std::span<const RowRange> row_ranges) {
-    std::size_t result = 0;
-    for (const RowRange& range : row_ranges) {
-      for (std::size_t position = range.computed.first; position < range.computed.end; ++position, ++result) {
-        const Slot row = loaded_[range.row_of(position)];
-        if (sorted_.note(row) == packed_[result]) continue;
-        if (!sorted_.note(row).empty()) out_.add_copy(-1, sorted_.row_and_note(row));
-        sorted_.set_note(row, packed_[result]);
-        out_.add(1, sorted_.row_and_note(row));
-      }
-    }
-  }
-
   void expire(Slot partition, std::int64_t) override { sorted_.take_all(partition); }
   void expired() override { sorted_.release(); }
 
@@ -492,19 +296,13 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
   OverFrame frame_;
   std::optional<SortColumn> measured_;
   std::vector<OverCall> calls_;
-  Fields result_fields_;
-  std::vector<AggregateCall> aggregates_;  // except those that FrameExtreme computes
-  Accumulators functions_;
-  bool small_sums_;
   bool has_one_result_ = false;    // the frame of each row is its whole partition
   bool only_counts_rows_ = false;  // all calls are ROW_NUMBER or RANK, without a limit
-  Accumulator sliding_;
-  FrameMagnitudes magnitudes_;                    // of the rows in sliding_
-  std::map<Slot, std::vector<Prefix>> prefixes_;  // by partition, ascending; in memory only
 
   SortedPartitions sorted_;
-  std::optional<PartitionTotals> totals_;
   PackedEmitter out_;
+  OverResults results_;
+  std::optional<PartitionTotals> totals_;
   RowKeys keys_;
   std::vector<std::pair<Slot, Slot>> changed_;  // pairs of a partition and a row that was inserted or removed
   std::vector<Sign> signs_;                     // of each of these
@@ -512,10 +310,9 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
   std::vector<std::uint32_t> step_of_;  // by partition: the last step that changed it
   std::size_t step_partitions_ = 0;     // the number of partitions that this step has changed
   std::size_t reachable_ = 0;           // the total rows of those
+  std::size_t loaded_rows_ = 0;         // from disk, for this step
   std::size_t rows_per_change_ = 0;     // affected by one change on average, in the last step
-  std::vector<Slot> loaded_;
-  std::vector<std::string_view> rows_;
-  PackedRows packed_;
+  std::size_t wanted_records_ = 0;
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/mapped.hpp>
+#include <weir/rows/over_results.hpp>
 
 namespace weir::rows {
 
@@ -25,8 +26,7 @@ bool PartitionTotals::apply(const Change& change, const RowBatch& in, std::size_
   constexpr std::size_t kFewRows = 128;  // reading so many again does not justify the memory of an accumulator
   const auto total = totals_.find(change.partition);
   if (total == totals_.end()) {
-    if (sorted_.rows(change.partition).size() > change.position + kFewRows && !sorted_.table().is_on_disk())
-      starting_.insert(change.partition);
+    if (sorted_.rows(change.partition).size() > change.position + kFewRows) starting_.insert(change.partition);
     return false;
   }
   std::vector<Slot>& inserted = changed_[change.partition];
@@ -52,7 +52,7 @@ std::optional<std::size_t> PartitionTotals::end_step(PackedEmitter& out) {
 }
 
 Accumulator PartitionTotals::total_of(Slot partition) {
-  constexpr std::size_t kRowsAtOnce = 1 << 14;  // limits the memory of the unpacked rows
+  constexpr std::size_t kRowsAtOnce = OverResults::kRowsAtOnce;
   const SlotSequence& rows = sorted_.rows(partition);
   Accumulator total = functions_.make();
   for (std::size_t first = 0; first < rows.size(); first += kRowsAtOnce) {
@@ -80,14 +80,7 @@ std::size_t PartitionTotals::emit(Slot partition, const std::vector<Slot>& inser
     rows.copy(0, rows.size(), outdated);
   }
   std::size_t updated = 0;
-  for (const Slot row : outdated) {
-    if (!sorted_.note(row).empty()) {
-      out.add_copy(-1, sorted_.row_and_note(row));
-      ++updated;
-    }
-    sorted_.set_note(row, result);
-    out.add(1, sorted_.row_and_note(row));
-  }
+  for (const Slot row : outdated) updated += emit_over_result(sorted_, row, result, out) ? 1 : 0;
   return updated;
 }
 

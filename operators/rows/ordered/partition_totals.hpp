@@ -2,8 +2,8 @@
 // that change, even if the result stays the same. This class instead keeps a retractable accumulator for each partition in which that has
 // become costly, so that an unchanged result costs logarithmic time.
 //
-// The accumulators are in memory only, and none is started once the rows have spilled to disk. A row's note is its emitted result, as in
-// over_sorted.cpp. Not thread-safe.
+// The accumulators are in memory only, and the caller erases one when its partition is evicted. A row's note is its emitted result, as in
+// over_results.hpp. Not thread-safe.
 #pragma once
 
 #include <map>
