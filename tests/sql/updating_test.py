@@ -101,6 +101,12 @@ class Updating(ChangelogTest):
         results = {f"SELECT a.id, b.id FROM a, a b WHERE {on}": [ids for ids, gap in pairs if holds(gap)] for on, holds in tests.items()}
         self.check(list(results), results=results)
 
+    def test_the_index_finds_differences_of_floats_that_overflow(self):
+        self.add_table("a", [{"id": i, "d": -3e38, "x": 1} for i in range(200)], "json")
+        overflowing = "SELECT COUNT(*), 0 FROM a, a b WHERE CAST(a.d AS FLOAT) - CAST(-b.d AS FLOAT) < {}"
+        results = {overflowing.format(bound): [(200 * 200, 0)] for bound in ("-1e39", "b.x * -1e39")}
+        self.check(list(results), "SET 'execution.runtime-mode' = 'batch';\n", results)
+
     def test_windows_and_percentiles(self):
         self.add_random_table("a", 400)
         rows = self.reference.execute("SELECT id, k, x FROM a").fetchall()

@@ -64,9 +64,15 @@ ComparedEnds compared_ends_of(const Expression& condition, const JoinSpec& spec,
   std::vector<std::optional<SideComparison>> uppers(1);
   std::vector<std::optional<SideComparison>> lowers(1);
   std::vector<SideComparison> equalities;
-  for (const SideComparison& found : side_comparisons_of(condition, spec, stored_side)) {
-    if (!found.stored.is_hashed || found.conjunct.is_null()) (found.is_upper ? uppers : lowers).emplace_back(found);
-    else if (found.is_upper) equalities.push_back(found);
+  const std::vector<SideComparison> comparisons = side_comparisons_of(condition, spec, stored_side);
+  const auto is_equality = [](const SideComparison& one) { return one.stored.is_hashed && !one.conjunct.is_null(); };
+  const bool has_equalities = std::ranges::any_of(comparisons, is_equality);
+  for (const SideComparison& found : comparisons) {
+    if (is_equality(found)) {
+      if (found.is_upper) equalities.push_back(found);
+    } else if (!has_equalities || !(found.stored.may_fail() || found.probe.may_fail())) {  // a failure would discard the equalities too
+      (found.is_upper ? uppers : lowers).emplace_back(found);
+    }
   }
   const auto rank_of = [&](const ComparedEnds& ends) {
     const RangeSelectivity score = ends.score();

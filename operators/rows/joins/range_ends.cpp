@@ -21,7 +21,7 @@ Int128 position_of_real(double number) {
   return number < 0 ? -magnitude : magnitude;
 }
 
-double number_at(const Vector& values, std::size_t row) {
+double operand_at(const Vector& values, std::size_t row) {
   if (values.storage() == Storage::Float) return values.values<float>()[row];
   return values.storage() == Storage::Double ? values.values<double>()[row] : static_cast<double>(values.integer(row));
 }
@@ -29,7 +29,7 @@ double number_at(const Vector& values, std::size_t row) {
 Int128 position_of_operand(const DistanceScale& scale, double number, double margin, int inwards) {
   constexpr double kRoundingError = 2e-15;  // relative; that of several operations on doubles
   const double units = number / scale.unit;
-  const bool is_safe = units > scale.least && units < scale.most && std::abs(margin) < DistanceScale().most;
+  const bool is_safe = units > scale.least && units < scale.most && std::abs(margin) < DistanceScale::kLargest;
   if (!is_safe) return unbounded_position(inwards);
   const double outwards = margin + DistanceScale::kFloatError * std::abs(margin) + kRoundingError * std::abs(units);
   return position_of_real(units + scale.offset - inwards * outwards);
@@ -49,19 +49,20 @@ Int128 position_of_text(const RangeEnd& end, std::string_view text, int inwards)
 Int128 position_of_value(const RangeEnd& end, const Vector& values, std::size_t row, int inwards) {
   switch (values.storage()) {
     case Storage::Float:
-    case Storage::Double: return position_of_real(number_at(values, row));
+    case Storage::Double: return position_of_real(operand_at(values, row));
     case Storage::Text: return position_of_text(end, values.values<Text>()[row].view(), inwards);
     default: return std::clamp(values.integer(row), -JoinInterval::kHighest, JoinInterval::kHighest - 1) + (end.is_excluded ? inwards : 0);
   }
 }
 
-void append_expressions_of(const RangeEnd& end, Expressions& out) {
+Expressions expressions_of(const RangeEnd& end) {
   const auto guarded = [&](const Expression& value) {
     return end.guards.empty() || !value.is_guarded() ? value : if_else(all_of(end.guards), value, null_of(value.type()));
   };
-  out.push_back(guarded(end.value));
-  if (end.margin) out.push_back(guarded(end.margin->value));
-  out.insert(out.end(), end.unbounded_if.begin(), end.unbounded_if.end());
+  Expressions all = {guarded(end.value)};
+  if (end.margin) all.push_back(guarded(end.margin->value));
+  all.insert(all.end(), end.unbounded_if.begin(), end.unbounded_if.end());
+  return all;
 }
 
 /// Removes the values of an end from the front of `values`. Empty if the row matches nothing.
@@ -75,8 +76,8 @@ std::optional<Int128> take_position(const RangeEnd& end, std::span<const VectorP
   if (operands.front()->is_null(row) || operands.back()->is_null(row))
     return end.null_may_match ? std::optional(JoinInterval::kHighest) : std::nullopt;
   if (!end.distance) return position_of_value(end, *operands.front(), row, inwards);
-  const double margin = end.margin ? end.margin->factor * number_at(*operands.back(), row) : 0;
-  return position_of_operand(*end.distance, number_at(*operands.front(), row), margin, inwards);
+  const double margin = end.margin ? end.margin->factor * operand_at(*operands.back(), row) : 0;
+  return position_of_operand(*end.distance, operand_at(*operands.front(), row), margin, inwards);
 }
 
 std::uint64_t hash_of_position(Int128 position) {
@@ -85,20 +86,23 @@ std::uint64_t hash_of_position(Int128 position) {
 
 /// Returns a position whose upper 32 bits are a hash of the keys. The others preserve the order of the end, but may merge adjacent values.
 Int128 position_within(Int128 keys, const std::optional<RangeEnd>& end, Int128 position) {
-  constexpr Int128 kHalf = Int128{1} << 95U;
-  constexpr unsigned kDroppedTextBits = 25;  // of 120
+  constexpr Int128 kHalf = Int128{1} << 95U;  // of the positions below one hash
+  constexpr unsigned kDroppedTextBits = 25;   // of 120
   if (end && end->value.type().storage() == Storage::Text) position >>= kDroppedTextBits;
   return static_cast<std::int32_t>(hash_of_position(keys)) * (2 * kHalf) + (kHalf + std::clamp(position, -kHalf, kHalf - 1));
 }
 
 }  // namespace
 
+bool RangeEnd::may_fail() const { return std::ranges::any_of(expressions_of(*this), &Expression::is_guarded); }
+
 RangeEnds::RangeEnds(std::optional<RangeEnd> low, std::optional<RangeEnd> high, std::vector<RangeEnd> keys)
     : low_(std::move(low)), high_(std::move(high)), keys_(std::move(keys)) {
   Expressions values;
-  if (low_) append_expressions_of(*low_, values);
-  if (high_) append_expressions_of(*high_, values);
-  for (const RangeEnd& key : keys_) append_expressions_of(key, values);
+  const auto add = [&](const RangeEnd& end) { std::ranges::copy(expressions_of(end), std::back_inserter(values)); };
+  if (low_) add(*low_);
+  if (high_) add(*high_);
+  std::ranges::for_each(keys_, add);
   evaluator_ = Evaluator(values);
 }
 

@@ -18,12 +18,13 @@ struct JoinInterval {
 /// Maps an operand of a difference to the double `value / unit + offset`, which is rounded outwards.
 struct DistanceScale {
   static constexpr double kFloatError = 1e-6;  // relative; a difference of FLOAT values is rounded
+  static constexpr double kLargest = 1e300;    // sums of a few such numbers are finite
 
   double unit = 1;
   double offset = 0;
-  /// Outside these limits of `value / unit`, the difference may wrap around, so the end is unbounded.
-  double least = -1e300;
-  double most = 1e300;
+  /// Outside these limits of `value / unit`, the difference may overflow, so the end is unbounded.
+  double least = -kLargest;
+  double most = kLargest;
 };
 
 /// An allowed difference that a row supplies. It moves the end outwards by `value * factor`.
@@ -43,6 +44,8 @@ struct RangeEnd {
   Expressions unbounded_if = {};               // conditions under which the comparison need not hold
   bool null_may_match = false;                 // the other side has such conditions, or NULL equals NULL
   Expressions guards = {};                     // conditions of a match, without which the value might fail
+
+  bool may_fail() const;
 };
 
 /// Not thread-safe.

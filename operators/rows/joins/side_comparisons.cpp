@@ -23,6 +23,7 @@ Expression uncast_number(const Expression& value) {
 /// Returns the scale for an operand of a subtraction. Integers cannot wrap around if both are within the same half of their type's range.
 /// The chosen half is mostly positive.
 DistanceScale scale_of_operand(const DataType& operand, const DataType& result) {
+  if (result.id == TypeId::Float) return {.unit = units_in_one_of(operand), .least = -0x1p126, .most = 0x1p126};
   if (!result.is_integer()) return {.unit = units_in_one_of(operand)};
   const double half = result.id == TypeId::BigInt     ? 0x1p63
                       : result.id == TypeId::Int      ? 0x1p31
