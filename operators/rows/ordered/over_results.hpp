@@ -32,7 +32,7 @@ class OverResults {
   OverResults(const OverSpec& spec, const OverFrame& frame, SortedPartitions& sorted, PackedEmitter& out);
   void open(const OperatorContext& task) { functions_.open(task); }
 
-  /// Call one of these two after a row has been inserted or removed, and before the next recompute().
+  /// Call note_change() or forget() after a row has been inserted or removed, and before the next recompute().
   void note_change(Slot partition, Slot row);
   void forget(Slot partition) { prefixes_.erase(partition); }
   /// The ranges must not be empty.

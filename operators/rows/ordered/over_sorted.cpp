@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+#include <unordered_set>
 #include <utility>
 
 #include <weir/rows/consolidation.hpp>
@@ -54,7 +55,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
                  {.restored =
                       [this](Slot partition, const SortedPartitions::Head& head) {
                         written(partition, head.time);
-                        loaded_rows_ += sorted_.table().is_paging() ? 1 : 0;
+                        if (sorted_.table().is_paging()) note_loaded(partition);
                         if (at_end_) waiting_.set(partition, 0);
                       },
                   .gone =
@@ -76,12 +77,13 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
   void process(BatchPtr batch, std::uint32_t input) override {
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, partitioning().key);
-    sorted_.prefetch(keys_.all());
+    const std::size_t end = wanted_records_ > 0 && sorted_.table().is_on_disk() ? rows_of_few_partitions() : in.size();
+    sorted_.prefetch(keys_.all().first(end));
     const std::int64_t now = begin_batch();
     std::size_t row = 0;
     do {
       const std::size_t first = row;
-      for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
+      for (; row < end && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
       const std::vector<RowRange> ranges = at_end_ ? std::vector<RowRange>() : affected_ranges();
       results_.recompute(ranges);
       if (has_one_result_ && !ranges.empty()) {
@@ -96,7 +98,7 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
         rows_per_change_ = ranges.empty() ? *updated : std::max(rows_per_change_, *updated);
       if (step_partitions_ > 0) wanted_records_ = records_that_amortize(row - first);
       end_step();
-    } while (row < in.size() && !context().output_full());
+    } while (row < end && !context().output_full());
     end_batch();
     if (row < in.size()) context().postpone(std::move(batch), row, input);
   }
@@ -135,6 +137,21 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
     return on_disk([](std::string_view value) { return head_in<SortedPartitions::Head>(value).time; });
   }
 
+  void note_loaded(Slot partition) {
+    ++loaded_rows_;
+    if (totals_) totals_->note_loaded(partition);
+  }
+
+  /// A call keeps all its partitions in memory, so a large batch must not reach more of them than an ordinary one can.
+  std::size_t rows_of_few_partitions() const {
+    constexpr std::size_t kMostPartitions = 1024;
+    const std::span<const RowKey> keys = keys_.all();
+    std::unordered_set<std::uint64_t> seen;
+    std::size_t rows = 0;
+    while (rows < keys.size() && seen.size() < kMostPartitions) seen.insert(keys[rows++].hash);
+    return rows;
+  }
+
   void apply(const RowBatch& in, std::size_t row, std::int64_t now) {
     const Slot partition = sorted_.partition_of(keys_[row]);
     if (at_end_) waiting_.set(partition, 0);
@@ -171,12 +188,12 @@ class OverSorted final : public PartitionedOperator, public BatchSizeAdvice {
   /// changes at once as there are rows. The task cannot find that size by trial, since the cost grows linearly until the changes overlap.
   /// `changes` is the size of the step that is ending.
   std::size_t records_that_amortize(std::size_t changes) const {
-    constexpr std::size_t kLeastSaving = 16;            // a factor that justifies a long step
-    constexpr std::size_t kMostLoadedPartitions = 128;  // a batch has all its partitions in memory at once
+    constexpr std::size_t kLeastSaving = 16;          // a factor that justifies a long step
+    constexpr std::size_t kResidentPartitions = 128;  // about so many stay in memory; more would be loaded anyway
     const std::size_t rows = sorted_.table().size();
     const std::size_t wanted = std::min(rows, kLargestMiniBatch);
     if ((rows_per_change_ + loaded_rows_ / step_partitions_) * wanted < kLeastSaving * rows) return 0;
-    return sorted_.table().is_on_disk() ? std::min(wanted, changes * kMostLoadedPartitions / step_partitions_) : wanted;
+    return sorted_.table().is_on_disk() ? std::min(wanted, changes * kResidentPartitions / step_partitions_) : wanted;
   }
 
   void end_step() {

@@ -26,7 +26,8 @@ bool PartitionTotals::apply(const Change& change, const RowBatch& in, std::size_
   constexpr std::size_t kFewRows = 128;  // reading so many again does not justify the memory of an accumulator
   const auto total = totals_.find(change.partition);
   if (total == totals_.end()) {
-    if (sorted_.rows(change.partition).size() > change.position + kFewRows) starting_.insert(change.partition);
+    if (sorted_.rows(change.partition).size() > change.position + kFewRows && !loaded_.contains(change.partition))
+      starting_.insert(change.partition);
     return false;
   }
   std::vector<Slot>& inserted = changed_[change.partition];
@@ -41,6 +42,7 @@ bool PartitionTotals::apply(const Change& change, const RowBatch& in, std::size_
 
 std::optional<std::size_t> PartitionTotals::end_step(PackedEmitter& out) {
   for (const Slot partition : std::exchange(starting_, {})) totals_[partition] = total_of(partition);
+  loaded_.clear();
   if (changed_.empty()) return std::nullopt;
   const auto changed = std::exchange(changed_, {});
   std::vector<Vector> results = vectors_for(results_);

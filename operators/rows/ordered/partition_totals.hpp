@@ -34,6 +34,8 @@ class PartitionTotals {
   /// Emits the results of this step. Returns the average number of earlier rows that a changed partition has updated, or nothing if no
   /// partition with an accumulator has changed. Call it after the caller's own results, and before `sorted` releases its rows.
   std::optional<std::size_t> end_step(PackedEmitter& out);
+  /// A partition that had to be loaded from disk gets no accumulator in this step, since it is likely to be evicted again.
+  void note_loaded(Slot partition) { loaded_.insert(partition); }
   void erase(Slot partition) { totals_.erase(partition); }
 
  private:
@@ -47,6 +49,7 @@ class PartitionTotals {
   std::map<Slot, Accumulator> totals_;         // by partition
   std::map<Slot, std::vector<Slot>> changed_;  // the partitions of totals_ that this step has changed, with their inserted rows
   std::set<Slot> starting_;                    // partitions that get an accumulator at the end of this step
+  std::set<Slot> loaded_;                      // in this step
   PackedRows packed_;
 };
 
