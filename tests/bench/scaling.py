@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How the cost of SQL jobs grows: with the parallelism of two shuffles, with the rows in state, and with the number of joins."""
+"""How the cost of SQL jobs grows: with the parallelism of two shuffles, with the rows in state, and with the numbers of joins and groups."""
 
 import argparse
 import contextlib
@@ -47,6 +47,16 @@ LABELS = """CREATE TABLE codes WITH ('fields.n.end' = '{codes}') LIKE t;
 CREATE VIEW labels AS SELECT n - 1 AS code, LPAD(CAST(MAX(n) AS STRING), 50, '.') AS label FROM codes GROUP BY n;
 CREATE TABLE o (x BIGINT, y BIGINT) WITH ('connector' = 'print', 'changes' = 'final');
 """
+TIMED = "CREATE TABLE e (ts AS TO_TIMESTAMP_LTZ(n, 3), WATERMARK FOR ts AS ts) LIKE t;"
+WINDOW_GROUPS = "GROUP BY n, window_start, window_end"
+SMALL_GROUPS = {
+    "COUNT and SUM": "COUNT(*) + SUM(n + 1) AS a FROM e GROUP BY n",
+    "MAX of a string": "MAX(CAST(n + 1 AS STRING)) AS a FROM e GROUP BY n",
+    "COUNT(DISTINCT)": "COUNT(DISTINCT n + 1) AS a FROM e GROUP BY n",
+    "OVER": "SUM(n + 1) OVER w + MAX(n + 1) OVER w AS a FROM e WINDOW w AS (PARTITION BY n ORDER BY ts ROWS 5 PRECEDING)",
+    "TUMBLE": f"COUNT(DISTINCT n + 1) AS a FROM TUMBLE(TABLE e, DESCRIPTOR(ts), INTERVAL '1' HOUR) {WINDOW_GROUPS}",
+    "SESSION": f"COUNT(DISTINCT n + 1) AS a FROM SESSION(TABLE e PARTITION BY n, DESCRIPTOR(ts), INTERVAL '1' HOUR) {WINDOW_GROUPS}",
+}
 FLINK_SECONDS = 60
 
 
@@ -98,6 +108,20 @@ def measure_joins(options):
         runs = [[join_megabytes(options, rows, codes, joins) for joins in (statements, [[1]])] for _ in range(options.rounds)]
         many, one = zip(*runs, strict=True)
         print(f"| {name} | {spread(many)} | {spread(one)} | {spread([a / b for a, b in runs])} |", flush=True)
+
+
+def measure_groups(options):
+    def megabytes(query):
+        script = f"{NUMBERS.format(rows=groups)} {TIMED} CREATE TABLE o WITH ('connector' = 'blackhole') AS SELECT {query};"
+        (WORK / "groups.sql").write_text(script)
+        usage, _ = usage_of([options.weir, "sql", WORK / "groups.sql", "--quiet", "--parallelism=1", "--checkpoint-interval=10s"])
+        return usage["memory_mb"]
+
+    groups = 1_000_000
+    print("| A million groups of one row | Peak MB beyond a scan |\n|---|---|")
+    scan = megabytes("n FROM e")
+    for name, query in SMALL_GROUPS.items():
+        print(f"| {name} | {spread([megabytes(query) - scan for _ in range(options.rounds)])} |", flush=True)
 
 
 def start_nodes(stack, weir, folder, count, *words):
@@ -175,7 +199,7 @@ def measure_flink(options):
         flink.stop()
 
 
-PARTS = {"parallelism": measure_parallelism, "flink": measure_flink, "rows": measure_rows, "joins": measure_joins}
+PARTS = {"parallelism": measure_parallelism, "flink": measure_flink, "rows": measure_rows, "joins": measure_joins, "groups": measure_groups}
 
 
 def main():
