@@ -156,6 +156,11 @@ class JoinState(ChangelogTest):
         self.assertEqual(indexes([groups, "b", latest], ["b"]), {"b.x, b.y by b.x"})
         self.assertEqual(indexes([groups, "b"], ["b", groups]), {"b.x, b.y by b.x", "b.x, b.y by b.x of groups"})
 
+    def test_two_subqueries_of_one_table_keep_their_own_rows(self):
+        self.enlarge_tables()
+        subqueries = [f"(SELECT x, y FROM b WHERE {condition} GROUP BY x, y)" for condition in ("id < 150", "id >= 100")]
+        self.check([f"SELECT {left}.id, t.y FROM {left} LEFT JOIN {right} t ON {left}.id = t.x" for left in "ac" for right in subqueries])
+
 
 if __name__ == "__main__":
     unittest.main()
