@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How the cost of SQL jobs grows: with the parallelism of two shuffles, with the rows in state, and with the numbers of joins and groups."""
+"""How the cost of SQL jobs grows: with the parallelism of two shuffles, and with the number of rows, joins and groups in state."""
 
 import argparse
 import contextlib
