@@ -3,6 +3,7 @@
 
 import json
 import os
+import sqlite3
 import unittest
 from unittest import mock
 
@@ -15,6 +16,15 @@ from shop import TOTALS
 PREVIOUS = os.environ.get("WEIR_PREVIOUS", "")
 CURRENT = harness.WEIR
 SUMS = "CREATE MATERIALIZED VIEW sums AS SELECT k, SUM(x) AS total FROM t GROUP BY k;"
+BY_KEY = "(SELECT k, SUM(x) AS total FROM t GROUP BY k)"
+# A new job of 0.22 would split their chains, merge their joins, share their indexes, or combine rows before their shuffles.
+REPLANNED = [
+    "SELECT k, SUM(a * b) FROM (SELECT k, RANK() OVER (PARTITION BY k ORDER BY x) a, MAX(x) OVER (PARTITION BY k) b FROM t) GROUP BY k",
+    f"SELECT t.k, SUM(a.total - b.total) FROM t LEFT JOIN {BY_KEY} a ON t.k = a.k LEFT JOIN {BY_KEY} b ON t.x = b.k GROUP BY t.k",
+    f"SELECT t.x, COUNT(*) FROM t JOIN {BY_KEY} a ON t.x = a.k WHERE a.total > 50 GROUP BY t.x",
+    "SELECT a.k, COUNT(*) FROM t a JOIN t b ON a.k = b.k AND a.x < b.x GROUP BY a.k",
+    "SELECT x, COUNT(DISTINCT k) FROM t GROUP BY x",
+]
 
 
 def previous_release():
@@ -68,6 +78,31 @@ class Jobs(UpgradeTest):
             self.wait_for_totals()
         self.assertEqual(self.job("totals")["restarts"], 0)
         self.assertEqual({change["status"] for change in json.loads(self.weir("changes", "totals", "--json"))["changes"]}, {"done"})
+
+    def test_a_job_keeps_the_plan_of_the_previous_release(self):
+        def add_rows_and_compare():
+            rows = [(self.chance.randrange(40), self.chance.randrange(40)) for _ in range(200)]
+            self.append("t/1.csv", rows)
+            reference.executemany("INSERT INTO t VALUES (?, ?)", rows)
+            for number, query in enumerate(REPLANNED):
+                self.expect_view(f"v{number}", reference.execute(query).fetchall())
+
+        reference = sqlite3.connect(":memory:")
+        self.addCleanup(reference.close)
+        reference.execute("CREATE TABLE t (k, x)")
+        self.tables = f"CREATE TABLE t (k INT, x INT) WITH ({self.followed('t')});"
+        self.append("t/1.csv", [])
+        views = "".join(f"CREATE MATERIALIZED VIEW v{number} AS {query};" for number, query in enumerate(REPLANNED))
+        with previous_release():
+            self.start_nodes(3, "--slots", "2")
+            self.submit(views, "--parallelism", "4")
+        add_rows_and_compare()
+        for number in (1, 0, 2):
+            self.upgrade_node(number)
+            add_rows_and_compare()
+        self.weir("rescale", "job", "3")
+        add_rows_and_compare()
+        self.assertEqual(self.job("job")["restarts"], 0)
 
     def test_a_backfill_of_the_previous_release_is_finished(self):
         self.tables = f"CREATE TABLE t (k INT, x INT) WITH ({self.followed('t')});"
