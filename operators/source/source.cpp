@@ -270,11 +270,10 @@ ReadResult ReadSplits::read(Split& split, std::size_t max_records) {
   if (split.held_for) return await_checkpoint(split);
   if (!split.reader) open(split);
   if (control_ != nullptr) max_records = control_->limit(split.known->record.split, split.position, max_records);
-  const std::uint64_t offset_before = log_offset();
   Read read = split.ahead ? std::move(*split.ahead) : next_of(split, max_records);
   split.ahead.reset();
   const SplitPosition before = std::exchange(split.position, split.reader->position());
-  if (before != split.position || offset_before != log_offset()) context_->task_services().note_change();
+  if (before != split.position) context_->task_services().note_change();
   lag_->advance(before, split.position, read.batch->size());
   if (control_ != nullptr) {
     control_->on_read(split.known->record.split, split.position, read.result);

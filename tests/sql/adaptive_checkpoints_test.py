@@ -5,6 +5,7 @@ import unittest
 import urllib.request
 
 from nodes import ClusterTest, free_addresses
+from servers import PASSWORD, Database
 from shop import TOTALS
 
 BUSY = "CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '50'); TABLE ticks;"
@@ -63,22 +64,38 @@ class AdaptiveCheckpoints(ClusterTest):
         said = self.weir("upgrade", "1", self.script("sold.sql", f"SET 'table.exec.mini-batch.enabled' = 'true'; {view}"))
         self.assertNotRegex(said, "backfill|from now on|stored-plan")
 
-    def test_a_job_with_a_file_sink_becomes_idle_and_publishes_later_rows(self):
-        def is_idle():
-            """Whether the job takes no checkpoint while a busy job with the same interval takes eight."""
-            before, wanted = self.newest_checkpoint("2"), self.newest_checkpoint("busy") + 8
-            self.wait_until(lambda: self.newest_checkpoint("busy") >= wanted, "the checkpoints of the busy job")
-            return self.newest_checkpoint("2") == before and "in_progress" not in self.weir("checkpoints", "2", "--json")
-
+    def start_beside_busy_job(self, statements):
         self.start_nodes(1, "--slots", "4")
-        self.submit_adaptive(TOTALS, 100)
+        self.submit_adaptive(statements, 100)
         self.weir("submit", self.script("busy.sql", BUSY), "--parallelism", "1", "--checkpoint-interval", "100ms")
+
+    def is_idle(self, meanwhile=lambda: None):
+        """Whether job 2 takes no checkpoint while a busy job with the same interval takes eight."""
+        before, wanted = self.newest_checkpoint("2"), self.newest_checkpoint("busy") + 8
+        meanwhile()
+        self.wait_until(lambda: self.newest_checkpoint("busy") >= wanted, "the checkpoints of the busy job")
+        return self.newest_checkpoint("2") == before and "in_progress" not in self.weir("checkpoints", "2", "--json")
+
+    def test_a_job_with_a_file_sink_becomes_idle_and_publishes_later_rows(self):
+        self.start_beside_busy_job(TOTALS)
         self.sell()
         self.wait_for_totals()
-        self.wait_until(is_idle, "the end of the checkpoints")
-        self.assertTrue(is_idle(), "the checkpoints have only become less frequent")
+        self.wait_until(self.is_idle, "the end of the checkpoints")
+        self.assertTrue(self.is_idle(), "the checkpoints have only become less frequent")
         self.sell()
         self.wait_for_totals()
+
+    def test_other_tables_cause_a_checkpoint_only_for_each_wal_segment(self):
+        database = Database()
+        database.run("CREATE TABLE others (n int); CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t REPLICA IDENTITY FULL")
+        database.run("INSERT INTO t VALUES (1); SELECT pg_switch_wal()")
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        table = f"CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED) WITH ({database.capture_options('t')});"
+        self.start_beside_busy_job(table + "CREATE MATERIALIZED VIEW copied AS TABLE t;")
+        self.wait_until(lambda: self.queried_rows("TABLE copied") == [["1"]], "the row")
+        self.wait_until(lambda: self.is_idle(lambda: database.run("INSERT INTO others VALUES (1)")), "the end of the checkpoints")
+        (end,) = database.run("SELECT pg_switch_wal(); INSERT INTO others VALUES (2)")
+        self.wait_until(lambda: database.run(f"SELECT 1 FROM pg_replication_slots WHERE confirmed_flush_lsn >= '{end}'"), "the slot")
 
 
 if __name__ == "__main__":

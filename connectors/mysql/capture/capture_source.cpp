@@ -5,6 +5,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/dataflow/fencing_token.hpp>
+#include <weir/dataflow/task_services.hpp>
 #include <weir/mysql/capture_session.hpp>
 
 namespace weir::mysql::cdc {
@@ -30,7 +31,10 @@ class CaptureReader final : public AnySplitReader {
   /// Emits one captured batch whatever the limit is, because only the end of a batch has a position.
   ReadResult read_any(AnyBatch& batch, std::size_t /*max_records*/) override {
     while (const CapturedBatch* captured = feed_.next()) {
+      const std::string file = state_.position.file;
       captured->update.apply_to(state_);
+      // The server purges whole files, so the stored position must follow even while only other tables change.
+      if (state_.position.file != file) context_.task_services().note_change();
       if (captured->entries.empty() && !captured->stores_position) continue;
       // While the source is behind, a table without records is not idle.
       if (!feed_.caught_up()) context_.forward({SplitEvent::Kind::Opened, split_, nullptr, SplitEvent::Input::OneSplit});

@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include <weir/dataflow/task_services.hpp>
 #include <weir/rows/controlled_source.hpp>
 
 namespace weir::rows {
@@ -69,14 +70,17 @@ class PassingSource final : public ControlledSource {
     is_paused_ = true;
     ControlledSource::on_paused();
   }
-  void on_read(const std::string&, const SplitPosition&, const ReadResult&) override {}
+  /// The log may pass the snapshot without any row for this source.
+  void on_read(const std::string&, const SplitPosition&, const ReadResult&) override {
+    if (!has_passed_ && context().task() == 0) context().task_services().note_change();
+  }
 
   void before_snapshot(CheckpointId checkpoint) override {
     source().before_snapshot(checkpoint);
     if (context().task() != 0) return;
-    const bool has_passed = consistency() != SourceConsistency::Copying && source().log_offset() >= end_->offset;
-    end_->is_unreachable = is_paused_ && !has_passed;
-    mark_->set({.ready = has_passed || (is_paused_ && !spec_.needs_all_input)}, spec_.title);
+    has_passed_ = consistency() != SourceConsistency::Copying && source().log_offset() >= end_->offset;
+    end_->is_unreachable = is_paused_ && !has_passed_;
+    mark_->set({.ready = has_passed_ || (is_paused_ && !spec_.needs_all_input)}, spec_.title);
   }
 
  private:
@@ -84,6 +88,7 @@ class PassingSource final : public ControlledSource {
   const std::shared_ptr<SnapshotEnd> end_;
   CheckpointMark* mark_ = nullptr;
   bool is_paused_ = false;
+  bool has_passed_ = false;  // at the last checkpoint
 };
 
 }  // namespace
