@@ -225,11 +225,19 @@ class SimJob final : public JobSide {
     if (choice < 50 && attempt_->deliver_something()) return;
     if (choice < 90 && attempt_->run_something(Hurry::No)) return;
     // A monitored source always has a timer, so the job would never be found waiting if the clock jumped whenever it has no work.
-    if (choice < 95 && (choice >= 90 || !workload_.catch_up_time)) clock_ = clock_ + Duration(pick(8) == 0 ? pick(2000) : pick(3));
+    if (choice < 95 && (choice >= 90 || !workload_.catch_up_time) && !is_network_behind())
+      clock_ = clock_ + Duration(pick(8) == 0 ? pick(2000) : pick(3));
     if (attempt_->tick_something()) return;
     if (coordinate()) return;
     if (attempt_->deliver_something() || attempt_->run_something(Hurry::Yes)) return;
     wait();
+  }
+
+  /// A step delivers one element, and idle sources report each listing to all receivers. If time passed regardless, a wide job would send
+  /// these reports faster than the steps can deliver them.
+  bool is_network_behind() const {
+    constexpr std::size_t kMostInTransit = 1000;
+    return attempt_->in_transit() > kMostInTransit;
   }
 
   /// Nothing can happen before the next timer or arrival.

@@ -125,6 +125,12 @@ class SimTask final : public TaskEnvironment {
   bool finished_() const { return task_->finished(); }
   const std::optional<ProcessingTime>& alarm() const { return alarm_; }
 
+  std::size_t in_transit() const {
+    std::size_t elements = 0;
+    for (const auto& channel : arriving_) elements += channel.size();
+    return elements;
+  }
+
   std::string describe() const {
     std::ostringstream text;
     text << attempt_->plan_.task_name(number_) << (task_->finished() ? " finished" : "") << (task_->blocked() ? " blocked" : "")
@@ -346,6 +352,12 @@ void Attempt::order_all(const Order& each) {
   if (abandon == nullptr) return;
   for (const auto& one : combiners_)
     one->post(SimCombiner::From::Job, 0, [id = abandon->checkpoint](Combiner& combiner) { combiner.on_abandoned(id); });
+}
+
+std::size_t Attempt::in_transit() const {
+  std::size_t elements = 0;
+  for (const auto& task : tasks_) elements += task->in_transit();
+  return elements;
 }
 
 bool Attempt::all_finished() const {

@@ -70,6 +70,8 @@ class Attempt {
   void order_all(const Order& each);
 
   bool all_finished() const;
+  /// The number of elements that have been sent to tasks and not yet delivered.
+  std::size_t in_transit() const;
   /// When the next task wants to be woken.
   std::optional<ProcessingTime> next_alarm() const;
   /// What every task waits for, for people.
