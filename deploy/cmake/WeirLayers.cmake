@@ -76,6 +76,7 @@ function(weir_add_library name files lower_layers)
   list(FILTER sources INCLUDE REGEX "\\.cpp$")
   add_library(${target} STATIC ${sources})
   weir_group_sources(${target})
+  weir_compile_for_modules(${target})
   weir_compile_schemas(${target} "${files}")
   list(TRANSFORM lower_layers PREPEND weir_)
   list(REMOVE_ITEM lower_layers weir_)
@@ -88,7 +89,6 @@ function(weir_add_library name files lower_layers)
 endfunction()
 
 # weir_add_connector(<name>): the layer connectors/<name>, if the client library of that system is there. It is no part of Weir::weir.
-# Bundles have it in them, so it is compiled like a job; see WeirJobs.cmake.
 function(weir_add_connector name)
   weir_find_client(${name})
   weir_connector_values(header BUILD_HEADER ${name})
@@ -112,9 +112,9 @@ function(weir_add_connector name)
     weir_optimize_less(weir_${name} -O1)
   endif()
   set_property(GLOBAL APPEND PROPERTY WEIR_BUILT_CONNECTORS ${name})
-  weir_compile_for_modules(weir_${name})
 endfunction()
 
+# Modules, bundles and users' shared libraries link Weir's libraries, so these are compiled like a job; see WeirJobs.cmake.
 function(weir_compile_for_modules target)
   set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

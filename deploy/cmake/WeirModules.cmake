@@ -13,7 +13,6 @@ endfunction()
 
 # Only C++ jobs use the precompiled templates. Their programs link the static library, and `weir` loads this module before a bundle.
 function(weir_add_instantiations_module)
-  weir_compile_for_modules(weir_instantiations)
   weir_add_module(instantiations)
   target_sources(weir_instantiations_module PRIVATE $<TARGET_OBJECTS:weir_instantiations>)
 endfunction()
