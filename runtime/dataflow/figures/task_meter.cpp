@@ -7,6 +7,10 @@ namespace weir {
 void TaskMeter::open(TaskLayout layout) {
   const std::lock_guard lock(mutex_);
   layout_ = std::move(layout);
+  // A standalone job keeps its meters when it restarts.
+  input_of_channel_.clear();
+  measured_ = {};
+  finished_ = false;
   std::map<std::uint32_t, std::uint32_t> input_of_edge;
   for (const std::uint32_t edge : layout_.input_edges) {
     input_of_channel_.push_back(input_of_edge.emplace(edge, static_cast<std::uint32_t>(input_of_edge.size())).first->second);

@@ -56,7 +56,7 @@ struct TaskMeasurement {
 
 class TaskMeter {
  public:
-  /// Call this once, before the task counts anything.
+  /// Call this in each attempt, before the task counts anything.
   void open(TaskLayout layout);
 
   TaskActivity& activity() { return activity_; }
