@@ -28,6 +28,8 @@ constexpr bool has_reals() {
     return []<std::size_t... I>(std::index_sequence<I...>) {
       return (has_reals<std::remove_const_t<std::tuple_element_t<I, T>>>() || ...);
     }(std::make_index_sequence<std::tuple_size_v<T>>());
+  } else if constexpr (Converted<T>) {
+    return has_reals<Encoded<T>>();
   } else {
     return std::is_floating_point_v<T>;
   }
@@ -47,6 +49,8 @@ bool holds_nan(const T& value) {
     return std::apply([](const auto&... part) { return (holds_nan(part) || ...); }, value);
   } else if constexpr (NamedRecord<T>) {
     return std::apply([&](const auto&... field) { return (holds_nan(value.*field.member) || ...); }, fields_of<T>());
+  } else if constexpr (Converted<T>) {
+    return holds_nan(Conversion<T>::encode(value));
   } else {
     for (const auto& element : value) {
       if (holds_nan(element)) return true;

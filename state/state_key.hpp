@@ -84,6 +84,8 @@ void append_key(std::string& bytes, const T& value) {
     append_key(bytes, Alternatives<T>::optionals(value));
   } else if constexpr (detail::IsTuple<T>::value) {
     std::apply([&](const auto&... part) { (append_key(bytes, part), ...); }, value);
+  } else if constexpr (detail::Converted<T>) {
+    append_key(bytes, Conversion<T>::encode(value));
   } else {
     for_each_field<T>([&](const auto& field) { append_key(bytes, value.*field.member); });
   }

@@ -72,7 +72,7 @@ class AvroReader final : public BodyReader {
     if (written.kind == Avro::Union) {
       read_value(schema_[written.parts[input_.choice(written.parts.size())]], to, Place::Branch);
     } else if (to.is(Kind::Optional)) {
-      to.type->clear(to.value);
+      if (!to.type->is_required || written.kind == Avro::Null) to.type->clear(to.value);
       if (written.kind != Avro::Null) to.add([&](ValueSlot present) { read_value(written, present, place); });
     } else if (bound != nullptr && bound->choice != nullptr) {
       put_name(bound->match, written.name, to.value);

@@ -51,7 +51,7 @@ Result<CsvColumns> match_columns(const ValueType& record, const CsvHeaderRow& he
       continue;
     }
     const std::string advice = near_column_advice(field, record, header.names);
-    if (field.type->kind != Kind::Optional) {
+    if (!field.type->is_nullable()) {
       const std::string other = encoding_advice(header.text) + delimiter_advice(header.text, header.delimiter, field.name);
       return Error{"no column for " + field_text(field) + shown + (other.empty() ? advice : other)};
     }

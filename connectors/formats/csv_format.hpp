@@ -56,7 +56,10 @@ concept CsvScalar = std::is_arithmetic_v<T> || std::is_enum_v<T> || TextType<T> 
                     std::is_same_v<T, Duration> || LogicalType<T>;
 
 template <class T>
-concept CsvValue = CsvScalar<T> ||(IsOptional<T>::value&& requires { requires CsvScalar<typename T::value_type>; });
+concept CsvCell = CsvScalar<T> || CsvScalar<Encoded<T>>;
+
+template <class T>
+concept CsvValue = CsvCell<T> || (IsOptional<T>::value && CsvCell<typename T::value_type>);
 
 template <NamedRecord T>
 constexpr bool has_only_csv_fields() {

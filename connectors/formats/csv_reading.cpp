@@ -223,7 +223,7 @@ CsvRowParser::Fault CsvRowParser::read(const CsvField& field, const Row& row, co
   const std::string_view around = field.quoted ? field.text : row.text;
   const char* const row_end = around.data() + around.size();
   if (type.kind != Kind::Optional) return read_plain(field.text, row_end, type, value);
-  if (field.text.empty() && !(type.element->kind == Kind::Text && field.quoted)) {
+  if (!type.is_required && field.text.empty() && !(type.element->kind == Kind::Text && field.quoted)) {
     type.clear(value);
     return Fault::None;
   }

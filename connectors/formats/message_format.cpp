@@ -95,7 +95,7 @@ class JsonMessageParser final : public RowParser {
 
   /// A record whose fields are all optional is read from any object. The first message shows whether it is the wrong one.
   void look_for_fields(const Row& row) {
-    const auto is_optional = [](const ValuePart& part) { return part.type->kind == Kind::Optional; };
+    const auto is_optional = [](const ValuePart& part) { return part.type->is_nullable(); };
     if (value_->kind != Kind::Record || value_->parts.empty() || !std::ranges::all_of(value_->parts, is_optional)) return;
     JsonDocument json;
     if (json.parse(row.text) || json.node(0).kind != JsonKind::Object || json.node(0).next == 1) return;

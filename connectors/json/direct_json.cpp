@@ -49,6 +49,8 @@ struct DirectJson::Place {
     }
   }
 
+  bool is_required() const { return optional == nullptr || optional->is_required; }
+
   Place(const ValuePart& part) : name(part.name), offset(part.offset), type(part.type) {
     if (type->kind == Kind::Optional) {
       optional = type;
@@ -58,7 +60,7 @@ struct DirectJson::Place {
     for (const ValuePart& inner : type->parts) parts.emplace_back(inner);
     for (Place& inner : parts) inner.variant = type->is_variant() ? type : nullptr;
     if (type->element != nullptr) parts.emplace_back(ValuePart{{}, 0, type->element});
-    required = static_cast<std::size_t>(std::count_if(parts.begin(), parts.end(), [](const Place& p) { return p.optional == nullptr; }));
+    required = static_cast<std::size_t>(std::count_if(parts.begin(), parts.end(), [](const Place& p) { return p.is_required(); }));
   }
 
   /// A member whose name only resembles a field's is kept: it may belong to it, or get a warning.
@@ -119,6 +121,7 @@ class DirectJson::Reading : private JsonValues {
   }
   [[gnu::noinline]] bool maybe(Place& place, void* value) {
     if (peek() == 'n') {
+      if (place.is_required()) return false;
       place.optional->clear(value);
       return take("null");
     }
@@ -153,7 +156,7 @@ class DirectJson::Reading : private JsonValues {
 
   /// Reads a part of a record, and notes what no row of the same shape has between its values.
   bool note(Place& place, void* value) {
-    const bool is_record = place.type->kind == Kind::Record;
+    const bool is_record = place.type->kind == Kind::Record && (place.optional == nullptr || !place.optional->is_converted);
     if (is_record && place.optional == nullptr) return record(place, value);
     if (is_record && peek() == '{') {
       found_->push_back({at_ + 1, at_ + 1, JsonStep::What::Object, offset_of(value), nullptr, &place});
@@ -196,7 +199,7 @@ class DirectJson::Reading : private JsonValues {
       }
       if (std::exchange(part->seen_in, object) == object) return false;  // of a repeated one the last counts: not here
       void* const field = static_cast<std::byte*>(record) + part->offset;
-      if (part->optional == nullptr) --missing;
+      if (part->is_required()) --missing;
       if (!(found_ != nullptr ? note(*part, field) : this->part(*part, field))) return false;
     }
   }

@@ -142,8 +142,9 @@ bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
     case Kind::Map: return read_map(at, type, value);
     case Kind::Tuple: return read_tuple(at, type, value);
     case Kind::Optional:
-      type.clear(value);
-      return is_absent(at, *type.element) || type.add(value, [&](void* inner) { return read(at, *type.element, inner); });
+      if (!type.is_required) type.clear(value);
+      return (!type.is_required && is_absent(at, *type.element)) ||
+             type.add(value, [&](void* inner) { return read(at, *type.element, inner); });
     case Kind::Text: return read_text(at, type, value);
     case Kind::Bool: return read_bool(at, *static_cast<bool*>(value));
     case Kind::Time: return read_time(at, *static_cast<EventTime*>(value));
@@ -248,7 +249,7 @@ bool JsonReading::read_other_members(std::uint32_t at, const ValueType& type, vo
       is_found = true;
     }
     if (is_found) continue;
-    if (field.type->kind != Kind::Optional) {
+    if (!field.type->is_nullable()) {
       advice_ = std::move(advice);
       refuse(at, Fault::Missing, field.type->kind);
       return within(field.name);

@@ -73,7 +73,7 @@ class FieldParser {
       const ValuePart& part = record_.parts[i];
       std::optional<std::string> wrong;
       if (tuple.at(i)) wrong = read(*tuple[i], *part.type, part.of(record));
-      else if (part.type->kind == Kind::Optional) part.type->clear(part.of(record));
+      else if (part.type->is_nullable()) part.type->clear(part.of(record));
       else wrong = "is NULL; " + term::kNullableColumn.text();
       if (wrong) return "column '" + std::string(part.name) + "' " + *wrong;
     }

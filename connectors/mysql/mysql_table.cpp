@@ -107,7 +107,7 @@ StagingOptions MySqlTable::staging_of_rows(const ValueType& row, const mysql::Va
   for (const std::string& name : relational::column_names(row, "MySQL"))
     writing.layout.push_back({name, rules.form_of(field_named(row, name)), std::ranges::count(key, name) > 0});
   for (const std::string& column : key) {
-    if (field_named(row, column).type->kind == Kind::Optional)
+    if (field_named(row, column).type->is_nullable())
       throw PermanentFailure("MySQL: a key cannot be NULL, so a field of .key cannot be optional: '" + column + "'");
   }
   const auto connect = [address = server, writing,

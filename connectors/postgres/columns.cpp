@@ -178,7 +178,7 @@ std::optional<std::string> TupleParser::parse(const Tuple& tuple, void* record) 
     const std::optional<std::string>& text = tuple[i];
     const auto wrong = [&](const std::string& what) { return "column '" + std::string(part.name) + "' " + what; };
     if (!text) {
-      if (part.type->kind != Kind::Optional) return wrong("is NULL; " + term::kNullableColumn.text());
+      if (!part.type->is_nullable()) return wrong("is NULL; " + term::kNullableColumn.text());
       part.type->clear(part.of(record));
     } else if (!is_utf8(*text)) {
       return wrong("is not UTF-8: " + quoted_excerpt(*text));

@@ -224,7 +224,7 @@ StagingOptions PostgresTable::staging_of_rows(const ValueType& row) const {
   RowLayout layout{{}, key};
   for (const ValuePart& part : row.parts) layout.fields.push_back(postgres::shape_of(part.name, *part.type));
   for (const std::string& column : key) {
-    if (field_named(row, column).type->kind == Kind::Optional)
+    if (field_named(row, column).type->is_nullable())
       throw PermanentFailure("PostgreSQL: a key cannot be NULL, so a field of .key cannot be optional: '" + column + "'");
   }
   const auto encode = [&row, end = key.empty() ? "\n" : "\tf\n"](std::string& rows, const void* record) {

@@ -185,8 +185,8 @@ class ProtoReader final : public BodyReader {
     if (is_message && !notes(field).undefined.empty())
       throw Failure("the schema neither defines its type nor refers to it: " + notes(field).undefined);
     if (to.is(Kind::Optional)) {
-      to.type->clear(to.value);
-      if (!reads_as_absent(message, field)) to.add([&](ValueSlot present) { read_field(message, field, present); });
+      if (!to.type->is_required) to.type->clear(to.value);
+      if (to.type->is_required || !reads_as_absent(message, field)) to.add([&](ValueSlot present) { read_field(message, field, present); });
     } else if (field.is_repeated()) {
       if (!to.is(Kind::List) && !to.is(Kind::Map)) throw Failure("a repeated field does not fit " + std::string(name_of(to.type->kind)));
       to.type->clear(to.value);

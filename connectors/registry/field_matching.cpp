@@ -65,7 +65,7 @@ FieldMatch match_fields(std::span<const SchemaField> fields, const ValueType& re
 }
 
 const ValuePart* missing_field(const FieldMatch& match, MissingFields rule) {
-  const auto needy = std::ranges::find_if(match.unmatched, [](const ValuePart* part) { return part->type->kind != Kind::Optional; });
+  const auto needy = std::ranges::find_if(match.unmatched, [](const ValuePart* part) { return !part->type->is_nullable(); });
   return rule == MissingFields::Default || needy == match.unmatched.end() ? nullptr : *needy;
 }
 

@@ -63,7 +63,7 @@ std::string object_keywords(const ValueType& type, std::string_view name_field) 
   std::string required;
   for (const ValuePart* part : match_fields({}, type, name_field).unmatched) {
     properties += (properties.empty() ? "" : ",") + json_string(part->name) + ":{" + json_keywords(*part->type, name_field) + "}";
-    if (part->type->kind != Kind::Optional) required += (required.empty() ? "" : ",") + json_string(part->name);
+    if (!part->type->is_nullable()) required += (required.empty() ? "" : ",") + json_string(part->name);
   }
   return R"("type":"object","properties":{)" + properties + R"(},"required":[)" + required + R"(],"additionalProperties":false)";
 }

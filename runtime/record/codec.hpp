@@ -240,6 +240,24 @@ struct Codec<std::map<K, V>> {
   }
 };
 
+template <detail::Converted T>
+  requires(detail::is_record<T>())
+struct Codec<T> {
+  using Encoded = detail::Encoded<T>;
+  static constexpr std::size_t columns = Codec<Encoded>::columns;
+
+  static Schema schema() { return Codec<Encoded>::schema(); }
+  static void write(Columns& block, std::size_t at, const T& value) { Codec<Encoded>::write(block, at, Conversion<T>::encode(value)); }
+  static void read(Cursors& in, std::size_t at, T& value) {
+    std::size_t absent = 0;
+    while (absent < columns && in.absent(at + absent)) ++absent;
+    if (absent == columns) return;
+    Encoded encoded{};
+    Codec<Encoded>::read(in, at, encoded);
+    value = Conversion<T>::decode(std::move(encoded));
+  }
+};
+
 namespace detail {
 
 template <class T>
@@ -393,6 +411,8 @@ std::uint64_t hash_of(const T& value) {
     std::uint64_t hash = value.size();
     for (const auto& [key, mapped] : value) hash = hash_join(hash_join(hash, hash_of(key)), hash_of(mapped));
     return hash;
+  } else if constexpr (detail::Converted<T>) {
+    return hash_of(Conversion<T>::encode(value));
   } else {
     std::uint64_t hash = 0;
     std::apply([&](const auto&... field) { ((hash = hash_join(hash, hash_of(value.*field.member))), ...); }, fields_of<T>());

@@ -167,6 +167,46 @@ Result<Columns> unpack(std::span<const std::byte> bytes) {
   return block;
 }
 
+namespace {
+
+void append_sized(std::string& out, const ByteBuffer& part) {
+  if (!std::in_range<std::uint32_t>(part.size())) throw PermanentFailure("a value exceeds the limit of 4 GiB");
+  const auto size = static_cast<std::uint32_t>(part.size());
+  out.append(reinterpret_cast<const char*>(&size), sizeof size);
+  if (size > 0) out.append(reinterpret_cast<const char*>(part.data()), size);
+}
+
+std::span<const std::byte> take_sized(std::string_view& bytes) {
+  std::uint32_t size = 0;
+  if (bytes.size() >= sizeof size) std::memcpy(&size, bytes.data(), sizeof size);
+  if (bytes.size() < sizeof size + size) throw PermanentFailure("the columns of a value are truncated");
+  const auto part = std::as_bytes(std::span(bytes).subspan(sizeof size, size));
+  bytes.remove_prefix(sizeof size + size);
+  return part;
+}
+
+}  // namespace
+
+std::string flat_columns(const Columns& block) {
+  std::string bytes;
+  for (const Column& column : block.columns) {
+    append_sized(bytes, column.data);
+    append_sized(bytes, column.ends);
+  }
+  return bytes;
+}
+
+ColumnsView view_of_flat_columns(std::string_view bytes) {
+  ColumnsView view{1, {}};
+  while (!bytes.empty()) {
+    view.columns.push_back({take_sized(bytes), take_sized(bytes)});
+    const auto& [data, ends] = view.columns.back();
+    if (ends.size() % sizeof(std::uint32_t) != 0 || !are_text_ends(ends, data.size()))
+      throw PermanentFailure("the texts of a value are corrupt");
+  }
+  return view;
+}
+
 Cursors::Cursors(const Columns& block, std::vector<Binding> bindings) : Cursors(block.view(), std::move(bindings)) {}
 
 Cursors::Cursors(const ColumnsView& block, std::vector<Binding> bindings) {

@@ -118,6 +118,11 @@ Result<Columns> unpack(std::span<const std::byte> bytes);
 /// The same without a copy: borrows the bytes, which must not change meanwhile, and begin at a multiple of 8.
 Result<ColumnsView> unpack_in_place(std::span<const std::byte> bytes);
 
+/// The columns of a single value, with less overhead than pack(). Both functions throw Failure, and the view borrows the bytes.
+///   flat columns := (size data size ends)*        sizes of 4 bytes, little-endian
+std::string flat_columns(const Columns& block);
+ColumnsView view_of_flat_columns(std::string_view bytes);
+
 /// Reads the columns of a block in order, through the bindings of the reader's schema. Borrows the block.
 /// Reading past the end of a column throws Failure.
 class Cursors {

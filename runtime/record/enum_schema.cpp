@@ -9,21 +9,6 @@
 namespace weir {
 namespace {
 
-/// The names borrow from the schema.
-std::vector<EnumSymbol> symbols_in(const Schema& schema) {
-  std::vector<EnumSymbol> symbols;
-  if (!has_column(schema.kind)) return symbols;
-  for (std::string_view rest = schema.name; !rest.empty();) {
-    const std::string_view item = rest.substr(0, rest.find('|'));
-    rest.remove_prefix(std::min(rest.size(), item.size() + 1));
-    const std::size_t equals = item.find('=');
-    if (equals == std::string_view::npos) return {};
-    symbols.push_back({item.substr(0, equals)});
-    std::from_chars(item.data() + equals + 1, item.data() + item.size(), symbols.back().number);
-  }
-  return symbols;
-}
-
 /// The symbols of an enum in the code and in a checkpoint. Borrows both schemas.
 struct EnumVersions {
   EnumVersions(const Schema& reader, const Schema& writer) : current(symbols_in(reader)), stored(symbols_in(writer)) {
@@ -69,6 +54,20 @@ void add_renamed_symbols(const Schema& reader, const Schema& writer, std::vector
 }
 
 }  // namespace
+
+std::vector<EnumSymbol> symbols_in(const Schema& schema) {
+  std::vector<EnumSymbol> symbols;
+  if (!has_column(schema.kind)) return symbols;
+  for (std::string_view rest = schema.name; !rest.empty();) {
+    const std::string_view item = rest.substr(0, rest.find('|'));
+    rest.remove_prefix(std::min(rest.size(), item.size() + 1));
+    const std::size_t equals = item.find('=');
+    if (equals == std::string_view::npos) return {};
+    symbols.push_back({item.substr(0, equals)});
+    std::from_chars(item.data() + equals + 1, item.data() + item.size(), symbols.back().number);
+  }
+  return symbols;
+}
 
 Schema detail::enum_schema(Kind kind, std::span<const EnumSymbol> symbols) {
   Schema schema{kind, {}, {}};

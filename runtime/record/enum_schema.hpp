@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/record/record.hpp>
 #include <weir/record/schema.hpp>
 
 namespace weir {
@@ -34,6 +35,9 @@ struct EnumConversion {
   /// Throws Failure if the column has a value that the new enum lacks.
   std::vector<std::byte> convert(std::span<const std::byte> column) const;
 };
+
+/// Empty unless the schema is that of a named enum. The names borrow from the schema.
+std::vector<EnumSymbol> symbols_in(const Schema& schema);
 
 /// Returns null if every stored number keeps its meaning. `field` is for messages.
 std::shared_ptr<const EnumConversion> enum_conversion(const Schema& reader, const Schema& writer, const std::string& field);

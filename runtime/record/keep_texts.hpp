@@ -27,6 +27,8 @@ constexpr bool has_texts() {
   } else if constexpr (detail::IsTuple<T>::value) {
     return []<std::size_t... I>(std::index_sequence<I...>) { return (has_texts<std::tuple_element_t<I, T>>() || ...); }
     (std::make_index_sequence<std::tuple_size_v<T>>());
+  } else if constexpr (detail::Converted<T>) {
+    return has_texts<detail::Encoded<T>>();
   } else {
     return false;
   }
@@ -55,6 +57,10 @@ void keep_texts(T& value) {
       value.insert(next, std::move(node));
       at = next;
     }
+  } else if constexpr (detail::Converted<T>) {
+    auto encoded = Conversion<T>::encode(value);
+    keep_texts(encoded);
+    value = Conversion<T>::decode(std::move(encoded));
   } else {
     std::apply([](auto&... part) { (keep_texts(part), ...); }, value);
   }

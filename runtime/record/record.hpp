@@ -6,7 +6,7 @@
 //
 // Everything else is derived. Fields are scalars, texts (std::string, or Text, which is cheaper), enums, event times,
 // durations, decimals, dates, times of day, timestamps, optionals, vectors, maps, pairs, tuples and other records, which are named first.
-// For variants see variant.hpp.
+// For variants see variant.hpp, and for all other types conversion.hpp.
 // A record is default-constructible: a field that stored bytes do not have keeps its default.
 #pragma once
 
@@ -24,6 +24,7 @@
 
 #include <weir/base/time.hpp>
 #include <weir/record/calendar.hpp>
+#include <weir/record/chrono_conversion.hpp>
 #include <weir/record/decimal.hpp>
 #include <weir/record/field_list.hpp>
 #include <weir/record/text.hpp>
@@ -97,9 +98,11 @@ namespace detail {
 template <class T> struct IsOptional : std::false_type {};
 template <class T> struct IsOptional<std::optional<T>> : std::true_type {};
 template <class T> struct IsVector : std::false_type {};
-template <class T, class A> struct IsVector<std::vector<T, A>> : std::true_type {};
+template <class T>
+struct IsVector<std::vector<T>> : std::true_type {};
 template <class T> struct IsMap : std::false_type {};
-template <class K, class V, class C, class A> struct IsMap<std::map<K, V, C, A>> : std::true_type {};
+template <class K, class V>
+struct IsMap<std::map<K, V>> : std::true_type {};
 template <class T> struct IsTuple : std::false_type {};
 template <class... T> struct IsTuple<std::tuple<T...>> : std::true_type {};
 template <class A, class B> struct IsTuple<std::pair<A, B>> : std::true_type {};
@@ -132,6 +135,8 @@ constexpr bool is_record() {
     return is_record<typename T::key_type>() && is_record<typename T::mapped_type>();
   } else if constexpr (IsTuple<T>::value) {
     return all_elements<T>(std::make_index_sequence<std::tuple_size_v<T>>());
+  } else if constexpr (Converted<T>) {
+    return is_record<Encoded<T>>();
   } else {
     return false;
   }
@@ -148,8 +153,8 @@ constexpr bool require_record() {
   constexpr bool is = Record<T>;
   static_assert(is,
                 "this type is not a Record; name its fields with WEIR_RECORD(Type, fields...), which may be numbers, bool, "
-                "enums, std::string, EventTime, Duration, Decimal, Date, TimeOfDay, Timestamp, and optional, vector, map, pair and tuple "
-                "of these or other records; for a std::variant see weir/record/variant.hpp");
+                "enums, std::string, EventTime, Duration, Decimal, Date, TimeOfDay, Timestamp, std::chrono types, and containers "
+                "of these or other records; for a std::variant see weir/record/variant.hpp; for other types specialize weir::Conversion");
   return is;
 }
 }  // namespace detail

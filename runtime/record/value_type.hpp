@@ -68,6 +68,11 @@ struct ValueType {
 
   bool is_enum = false;  // also of one whose symbols are not named
 
+  /// A type with a Conversion has no bytes that a reader could fill, so it is described as an optional of its encoding.
+  bool is_converted = false;
+  bool is_required = false;  // such an optional is never absent
+  bool is_nullable() const { return kind == Kind::Optional && !is_required; }
+
   /// A variant is a record of optionals that lie in one place. Adding to one of them throws Failure while another is present.
   bool is_variant() const {
     const auto is_alternative = [this](std::size_t i) { return parts[i].offset == 0 && parts[i].type->kind == Kind::Optional; };
@@ -129,15 +134,16 @@ struct ElementsOf {
       if (fill(context, &elements.emplace())) return true;
       elements.reset();
       return false;
-    } else if constexpr (IsMap<T>::value) {
+    } else if constexpr (requires { typename T::mapped_type; }) {
       std::pair<typename T::key_type, typename T::mapped_type> entry{};
       if (!fill(context, &entry)) return false;
-      elements.insert_or_assign(std::move(entry.first), std::move(entry.second));
+      if constexpr (requires { elements.at(entry.first); }) elements.insert_or_assign(std::move(entry.first), std::move(entry.second));
+      else elements.insert(std::move(entry));
       return true;
-    } else if constexpr (std::is_same_v<typename T::value_type, bool>) {  // of which a vector has bits
-      bool element = false;
+    } else if constexpr (!IsVector<T>::value || std::is_same_v<typename T::value_type, bool>) {  // of which a vector has bits
+      typename T::value_type element{};
       if (!fill(context, &element)) return false;
-      elements.push_back(element);
+      elements.insert(elements.end(), std::move(element));
       return true;
     } else {
       if (fill(context, &elements.emplace_back())) return true;
@@ -161,13 +167,59 @@ struct ElementsOf {
     const T& elements = *static_cast<const T*>(container);
     if constexpr (IsOptional<T>::value) {
       if (elements) visit(context, &*elements);
-    } else if constexpr (IsVector<T>::value && std::is_same_v<typename T::value_type, bool>) {
+    } else if constexpr (std::is_same_v<typename T::value_type, bool>) {
       for (const bool element : elements) visit(context, &element);
     } else {
       for (const auto& element : elements) visit(context, &element);
     }
   }
 };
+
+/// A container with a Conversion that can be filled one element at a time.
+template <class T>
+concept GrowingContainer = ConvertedContainer<T> && requires(T container, T::value_type element) {
+  typename Conversion<T>::Encoding;
+  container.insert(container.end(), element);
+};
+
+template <class T>
+ValueType container_value_type() {
+  ValueType type = value_type<Encoded<T>>();
+  type.elements = {ElementsOf<T>::clear, ElementsOf<T>::add, ElementsOf<T>::visit};
+  return type;
+}
+
+template <class T>
+concept ConvertedValue = Converted<T> && !GrowingContainer<T>;
+
+[[noreturn]] void refuse_absent_value(const ValueType& type, void* value);
+
+/// Holder is T or std::optional<T>.
+template <class T, class Holder>
+ValueType converted_value_type() {
+  ValueType type{.kind = Kind::Optional,
+                 .parts = {},
+                 .element = &value_type<Encoded<T>>(),
+                 .is_converted = true,
+                 .is_required = std::is_same_v<T, Holder>};
+  if constexpr (std::is_same_v<T, Holder>) type.elements.clear = refuse_absent_value;
+  else type.elements.clear = ElementsOf<Holder>::clear;
+  type.elements.add = [](const ValueType&, void* holder, void* context, ValueType::Fill fill) {
+    Encoded<T> encoded{};
+    if (!fill(context, &encoded)) return false;
+    *static_cast<Holder*>(holder) = Conversion<T>::decode(std::move(encoded));
+    return true;
+  };
+  type.elements.visit = [](const ValueType&, const void* holder, void* context, ValueType::Visit visit) {
+    // Writers keep the pointer after the visit, for both sides of a Change at most.
+    thread_local std::array<Encoded<T>, 2> recent{};
+    thread_local std::size_t visits = 0;
+    const Holder& value = *static_cast<const Holder*>(holder);
+    if constexpr (std::is_same_v<T, Holder>) visit(context, &(recent[visits++ % 2] = Conversion<T>::encode(value)));
+    else if (value) visit(context, &(recent[visits++ % 2] = Conversion<T>::encode(*value)));
+  };
+  return type;
+}
 
 void add_part(ValueType& type, const ValuePart& part);
 
@@ -189,6 +241,12 @@ ValueType make_value_type() {
     type.kind = Kind::Tuple;
     const T whole{};
     std::apply([&](const auto&... part) { (add_part(type, {}, whole, part), ...); }, whole);
+  } else if constexpr (GrowingContainer<T>) {
+    return container_value_type<T>();
+  } else if constexpr (Converted<T>) {
+    return converted_value_type<T, T>();
+  } else if constexpr (requires { requires IsOptional<T>::value && ConvertedValue<typename T::value_type>; }) {
+    return converted_value_type<typename T::value_type, T>();
   } else if constexpr (IsOptional<T>::value || IsVector<T>::value || IsMap<T>::value) {
     type.kind = IsOptional<T>::value ? Kind::Optional : IsVector<T>::value ? Kind::List : Kind::Map;
     if constexpr (IsMap<T>::value) type.element = &value_type<std::pair<typename T::key_type, typename T::mapped_type>>();

@@ -39,6 +39,10 @@ std::size_t heap_bytes(const T& value) {
     return std::apply([](const auto&... part) { return (std::size_t{0} + ... + heap_bytes(part)); }, value);
   } else if constexpr (NamedRecord<T>) {
     return std::apply([&](const auto&... field) { return (std::size_t{0} + ... + heap_bytes(value.*field.member)); }, fields_of<T>());
+  } else if constexpr (detail::ConvertedContainer<T> && requires { value.size(); }) {
+    return value.empty() ? 0 : value.size() * (2 * sizeof(void*) + sizeof(*value.begin()) + heap_bytes(*value.begin()));
+  } else if constexpr (detail::Converted<T>) {
+    return heap_bytes(Conversion<T>::encode(value));
   } else {
     return 0;
   }

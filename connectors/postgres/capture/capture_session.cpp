@@ -58,7 +58,7 @@ void CaptureSession::add_table(const CaptureProgress& progress) {
 }
 
 bool CaptureSession::may_lack(std::size_t index, const std::string& column) const {
-  const auto is_optional = [&](const ValuePart& field) { return field.name == column && field.type->kind == Kind::Optional; };
+  const auto is_optional = [&](const ValuePart& field) { return field.name == column && field.type->is_nullable(); };
   // A column that was dropped or renamed has left values in the job's results.
   return !table(index).needs_all_columns && progress_[index].shape.column(column) == nullptr &&
          std::ranges::any_of(table(index).row->parts, is_optional);

@@ -62,7 +62,7 @@ void TableDecoder::bind() {
     if (shape().column(name) == nullptr) continue;  // the catalog's check has accepted that it is yet to be added
     const std::string about = "column '" + name + "' of '" + table().name + "' ";
     if (!was_added_later(name)) session_.refuse(about + "is gone; " + term::kRemoveColumn.text() + ", and resume", term::kRemoveColumn);
-    if (field.type->kind != Kind::Optional)
+    if (!field.type->is_nullable())
       session_.refuse(about + "is newer than changes that the job has yet to read; " + term::kNullableColumn.text() + ", and resume",
                       term::kNullableColumn);
   }

@@ -256,7 +256,7 @@ TEST_CASE("a struct is a record when all of its fields are") {
     int number;
   };
   static_assert(Record<Everything> && Record<Duration> && Record<std::map<std::string, Everything>>);
-  static_assert(!Record<Unnamed> && !Record<std::vector<Unnamed>> && !Record<std::chrono::seconds>);
+  static_assert(!Record<Unnamed> && !Record<std::vector<Unnamed>> && Record<std::chrono::seconds>);
   CHECK(Codec<Everything>::schema().fields.size() == 18);
 }
 
