@@ -76,6 +76,7 @@ nav:
           - User-defined functions: sql/user-defined-functions.md
           - Java functions: sql/java-functions.md
           - Python functions: sql/python-functions.md
+          - C++ functions: sql/cpp-functions.md
           - The cluster's catalog: sql/cluster-catalog.md
       - Serving results:
           - Materialized views: sql/materialized-views.md
@@ -112,6 +113,8 @@ nav:
       - Event patterns (CEP): cpp/patterns.md
       - Online learning: cpp/learning.md
       - ONNX and XGBoost models: cpp/models.md
+      - SQL in a C++ job: cpp/sql.md
+      - Embedding in a service: cpp/embedding.md
       - Testing: cpp/testing.md
 
   - Connectors:

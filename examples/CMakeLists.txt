@@ -14,7 +14,7 @@ file(GLOB_RECURSE nested_files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURC
 set(folders ${nested_files})
 list(TRANSFORM folders REPLACE "/.*" "")
 list(REMOVE_DUPLICATES folders)
-list(REMOVE_ITEM folders admin servers)
+list(REMOVE_ITEM folders admin embedding servers sql_bridge)
 foreach(name IN LISTS folders)
   set(sources ${nested_files})
   list(FILTER sources INCLUDE REGEX "^${name}/")
@@ -27,6 +27,15 @@ endforeach()
 add_executable(steering admin/steering.cpp)
 target_link_libraries(steering PRIVATE Weir::weir Weir::admin)
 weir_optimize_less(steering -O1)
+
+# embedding/ has programs that start their own jobs.
+add_executable(running_totals embedding/running_totals.cpp)
+weir_embed(running_totals)
+add_executable(trade_service embedding/trade_service.cpp)
+weir_embed(trade_service SQL)
+
+weir_add_job(busy_hosts sql_bridge/busy_hosts.cpp SQL)
+weir_add_functions(price_functions sql_bridge/price_functions.cpp)
 
 # servers/ has the jobs that need connectors.
 if(TARGET Weir::kafka AND TARGET Weir::postgres)

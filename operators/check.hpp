@@ -35,6 +35,11 @@ constexpr EventTime event_time_of(Time time) {
   return time.event_time();
 }
 
+template <class Length>
+constexpr EventTime event_time_of(std::chrono::sys_time<Length> time) {
+  return {std::chrono::floor<Duration>(time.time_since_epoch()).count()};
+}
+
 template <class F, class T>
 concept TimeFunction = std::copy_constructible<F> && std::invocable<F&, const T&> &&
                        requires(std::invoke_result_t<F&, const T&> time) { weir::event_time_of(time); };

@@ -27,7 +27,16 @@ struct RequireOut {
 };
 template <class F>
   requires requires { typename F::Out; }
-struct RequireOut<F> : RequireRecord<typename F::Out> {};
+struct RequireOut<F> {
+  static constexpr bool is_copyable() {
+    constexpr bool copyable = std::is_copy_constructible_v<F>;
+    static_assert(
+        copyable,
+        "process: the struct must be copyable, because each task gets a copy; replace a unique_ptr by a shared_ptr that open() sets");
+    return copyable;
+  }
+  static constexpr bool value = is_copyable() && RequireRecord<typename F::Out>::value;
+};
 
 /// After a failed check: a stream of what the function would have emitted, so that what follows is not reported too.
 template <class F, class T>

@@ -6,6 +6,7 @@ JobDefinition define_job(std::string name, BuildPipeline build) {
   return {name, "", [name = std::move(name), build = std::move(build)](const Options& options) {
             Pipeline pipeline(name);
             build(pipeline, options);
+            if (options.mode() != Options::Mode::Describe) pipeline.graph().plan_script();
             return std::move(pipeline.graph());
           }};
 }

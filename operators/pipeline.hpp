@@ -95,6 +95,7 @@ class Pipeline {
       graph_.nodes[node].rereadable = RereadableSource<S>;
       graph_.nodes[node].transactional = TransactionalSource<S>;
       if constexpr (AcknowledgingSource<S>) graph_.nodes[node].acknowledges = held.get().acknowledges();
+      if constexpr (requires { held.get().job_listener(); }) graph_.nodes[node].listener = held.get().job_listener();
       if constexpr (RejectingSource<S>) {
         using Made = SourceStream<T, typename S::Rejected>;
         return Made(Stream<T>(graph_, node, 0), held.get().emits_rejected() ? Made::Bad::Emitted : Made::Bad::Dropped);

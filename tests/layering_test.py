@@ -28,6 +28,8 @@ FOLDERS = {
     "node": "runtime/node",
     "cli": "runtime/cli",
     "admin": "runtime/admin",
+    "embedding": "runtime/embedding",
+    "bridge": "runtime/bridge",
     "testing": "runtime/testing",
     "operators": "operators",
     "connectors": "connectors",
@@ -59,7 +61,7 @@ for user in ("actors", "node", "cli"):
 # A node attaches sinks to running jobs; Admin builds pipelines.
 ALLOWED["node"] = ALLOWED["node"] | {"operators", "connectors"}
 ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
-# SQL lies on top of all that C++ jobs use, and only the binary has it.
+# SQL lies on top of all that C++ jobs use, and only the binary and jobs with the bridge have it.
 ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
 ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
 # A connector knows the layer connectors and its bases. Its SQL sources, the layer NAME_tables, know all that their module is linked with.
@@ -72,6 +74,8 @@ for name in CONNECTORS:
     ALLOWED[f"{name}_tables"] = ALLOWED["tables"] | linked | {f"{other}_tables" for other in linked}
 ALLOWED["sql"] = ALLOWED["tables"] | {"sql", "testing"}  # a query over views runs in one thread
 ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
+ALLOWED["bridge"] = ALLOWED["shell"] | {"bridge"}
+ALLOWED["embedding"] = ALLOWED["admin"] | {"embedding", "weir.hpp"}
 
 # These parts of the layer connectors include only the parts before them.
 FORMAT_PARTS = ["text", "notation", "scan", "json", "formats"]
@@ -82,7 +86,7 @@ UMBRELLA = "operators/weir.hpp"
 
 # Header prefix -> layers whose sources may include it. Layers in HEADERS_TOO may do so in headers as well.
 THIRD_PARTY = {
-    "caf/": {"actors"},
+    "caf/": {"actors", "embedding"},
     "lmdb.h": {"state"},
     "raft.h": {"consensus"},
     "capnp/": {"record", "state", "wire", "consensus"},
@@ -102,14 +106,14 @@ THIRD_PARTY = {
     "zlib.h": {"connectors"},
     "zstd": {"connectors"},
 }
-HEADERS_TOO = {"caf/": {"actors"}, "raft.h": {"consensus"}, "openssl/": {"node"}}
+HEADERS_TOO = {"caf/": {"actors", "embedding"}, "raft.h": {"consensus"}, "openssl/": {"node"}}
 for name in CONNECTORS:
     for prefix in declared("INCLUDES", name):
         THIRD_PARTY.setdefault(prefix, set()).update({name, f"{name}_tables"})
 
 # Only programs that ask for the admin actor see CAF: by this header, as these do.
 ACTOR_HEADER = "weir/admin/administered_job.hpp"
-ACTOR_PROGRAMS = ("examples/admin/", "tests/e2e/admin_actor_test.cpp")
+ACTOR_PROGRAMS = ("examples/admin/", "examples/embedding/", "tests/embedding/", "tests/bench/embedding/", "tests/e2e/admin_actor_test.cpp")
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]', re.MULTILINE)
 

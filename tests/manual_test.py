@@ -12,6 +12,7 @@ FOLDERS = ("runtime", "operators", "connectors", "state", "tests", "examples", "
 MANUAL = ROOT / "deploy/manual"
 # Every C++ block of these pages is cut from a file in examples/ that the page names, unless "<!-- fragment -->" precedes the block.
 GUIDES = sorted(page for page in (MANUAL / "cpp").glob("*.md") if page.name != "index.md") + [MANUAL / "tutorials/cpp.md"]
+GUIDES += [MANUAL / "sql/cpp-functions.md", ROOT / "README.md"]
 
 TREE = sorted(path for folder in FOLDERS for path in (ROOT / folder, *(ROOT / folder).rglob("*")))
 PAGES = [ROOT / "README.md", *(path for path in TREE if path.suffix == ".md")]

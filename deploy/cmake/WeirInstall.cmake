@@ -48,10 +48,18 @@ if(TARGET weir_parquet)
 endif()
 # Weir::admin by itself, too: it speaks HTTP, and is found where cpp-httplib is.
 weir_install_layer(admin WeirAdmin)
+weir_install_layer(embedding WeirAdmin)
 install(TARGETS weir_cli weir_node_cluster weir_actors_cluster weir_wire_cluster weir_coordination_cluster EXPORT WeirAdmin
   ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
 install(EXPORT WeirAdmin NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
-add_dependencies(packaged weir_admin)
+add_dependencies(packaged weir_embedding)
+# And SQL, which needs further libraries.
+weir_install_layer(bridge WeirBridge)
+weir_install_layer(rows WeirBridge)
+install(TARGETS weir_tables weir_sql weir_shell EXPORT WeirBridge ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
+install(EXPORT WeirBridge NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
+file(CONFIGURE OUTPUT lib/weir/version CONTENT "${PROJECT_VERSION}\n")  # see base/installation.hpp
+install(FILES "${PROJECT_BINARY_DIR}/lib/weir/version" DESTINATION "${weir_module_dir}" COMPONENT node)
 get_property(weir_installed_layers GLOBAL PROPERTY WEIR_INSTALLED_LAYERS)
 install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/InstallHeaders.cmake"
   CODE "weir_install_headers([[${WEIR_INCLUDE_DIR}/weir]] [[${CMAKE_INSTALL_INCLUDEDIR}/weir]] [[${weir_installed_layers}]])")
@@ -65,7 +73,9 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/WeirConnectors.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/WeirJobs.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindCAF.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindEditline.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindHttplib.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindPCRE2.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindISAL.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindLMDB.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindRaft.cmake"

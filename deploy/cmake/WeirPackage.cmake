@@ -35,7 +35,7 @@ foreach(relation IN ITEMS PROVIDES CONFLICTS REPLACES)  # state on disk was a pa
   set(CPACK_DEBIAN_NODE_PACKAGE_${relation} weir-disk)
 endforeach()
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
-  "${weir_debian}/conffiles" "${weir_debian}/postinst" "${weir_debian}/prerm" "${weir_debian}/postrm")
+  "${weir_debian}/conffiles" "${weir_debian}/preinst" "${weir_debian}/postinst" "${weir_debian}/prerm" "${weir_debian}/postrm")
 
 # weir-sql-kafka and the like: a module of SQL, with the client libraries that are found in it.
 set(weir_module_packages "")
@@ -80,5 +80,5 @@ endif()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "weir (= ${PROJECT_VERSION}), ninja-build")
 # What jobs need that use a connector.
 weir_connector_values(weir_clients PACKAGES ${weir_built_connectors})
-string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SUGGESTS pkgconf ${weir_clients})
+string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SUGGESTS pkgconf libcpp-httplib-dev libedit-dev libpcre2-dev libssl-dev ${weir_clients})
 include(CPack)

@@ -10,12 +10,13 @@ from manual_site.program import ROOT
 
 # By section, as LAYER/NAME of <weir/LAYER/NAME.hpp>. A header that only includes others stands for those.
 HEADERS = {
-    "Records and basic types": "record/record record/variant record/text base/time base/result base/check",
+    "Records and basic types": "record/record record/variant record/conversion record/text base/time base/result base/check",
     "Streams and operators": "operators/stream operators/step_options operators/operators operators/process_context "
     "operators/window_assigner operators/trigger operators/evictor operators/async_options",
     "Patterns, learners and models": "operators/pattern operators/find_pattern operators/learn operators/predict",
     "Built-in connectors": "connectors/connectors",
     "Writing a connector": "dataflow/source dataflow/sink_writer connectors/staged_sink connectors/message_format connectors/server_wait",
+    "Embedding and SQL": "embedding/inlet embedding/callbacks embedding/actor_protocol bridge/sql bridge/sql_functions",
     "Testing and administration": "testing/harness admin/admin admin/administered_job",
 }
 COMMENT_OR_LITERAL = re.compile(r"""//.*|/\*[\s\S]*?\*/|"(?:\\.|[^"\\\n])*"|(?<!\d)'(?:\\.|[^'\\\n])'""")

@@ -55,7 +55,7 @@ def parts() -> list[Part]:
             "thread",
             "the actors, the scheduler and the stores under TSan",
             tests="deploy/test --sanitize thread",
-            has_test=re.compile("unit/(actors|consensus|state)/").match,
+            has_test=re.compile("unit/(actors|consensus|state)/|embedding/").match,
             expected_skips=sanitizer_skips,
         ),
         Part(

@@ -24,6 +24,9 @@
 
 namespace weir {
 
+inline constexpr const char* kEventTimersTable = "timers:event";
+inline constexpr const char* kProcessingTimersTable = "timers:processing";
+
 enum class TimeDomain : std::uint8_t { Event, Processing };
 
 /// What a function's on_timer() is told.
@@ -153,8 +156,8 @@ class TimerService {
  public:
   void open(OperatorContext& context) {
     context_ = &context;
-    event_.open(context.state(), "timers:event");
-    processing_.open(context.state(), "timers:processing");
+    event_.open(context.state(), kEventTimersTable);
+    processing_.open(context.state(), kProcessingTimersTable);
     wake();
   }
 

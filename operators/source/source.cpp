@@ -148,6 +148,7 @@ void ReadSplits::on_complete(CheckpointId checkpoint) {
 }
 
 void ReadSplits::on_paused() {
+  if (auto* listener = dynamic_cast<PauseListener*>(source_.get())) listener->on_paused();
   if (!timed()) return;
   announce();
   for (const auto& [place, split] : splits_) hold_watermark(split);

@@ -22,6 +22,10 @@
 #include <weir/node/api_types.hpp>
 #include <weir/operators/job.hpp>
 
+namespace spdlog {
+class logger;
+}
+
 namespace weir {
 
 struct LocalJob {
@@ -29,11 +33,14 @@ struct LocalJob {
   std::uint32_t parallelism = 1;
   std::uint32_t threads = 0;             // 0: one per core
   std::filesystem::path state_dir = {};  // from whose newest checkpoint it goes on; empty: a temporary one
-  Duration checkpoint_interval{10'000};
+  Duration checkpoint_interval{10'000};  // with the default, checkpoints are adaptive
   /// Receives the job's warnings, such as the cause of a restart, and its final failure. By default they go to standard error. It is called
   /// on the job's threads, and must neither block nor call the Admin.
   std::function<void(const std::string&)> on_warning = {};
   Duration stop_timeout{30'000};  // how long the destructor waits for the last checkpoint; 0: it takes none
+  std::shared_ptr<spdlog::logger> logger = {};  // shared with the host; gets all messages, in place of standard error
+  /// The standard options of a job's program, such as {"--state=disk", "--checkpoint-dir=s3://bucket/jobs"}. They override the members above.
+  std::vector<std::string> arguments = {};
 };
 
 /// As the options of the command `weir`.
@@ -74,6 +81,10 @@ class Admin {
   virtual void wait() = 0;
   /// Does not wait for the job. For a job on a cluster, it sends one request.
   virtual Status status() { throw Failure("this implementation of Admin has no status"); }
+  /// What `weir job` shows: record counts and rates, checkpoints, the operators' metrics and the diagnosis.
+  virtual api::JobInfo info() { throw Failure("this implementation of Admin has no metrics"); }
+  /// Writes a savepoint to a new directory or URL, and waits for it. The job keeps running; after stop(), its last checkpoint is written.
+  virtual void savepoint(const std::filesystem::path& /*directory*/) { throw Failure("use 'weir savepoint' for a job on a cluster"); }
 };
 
 }  // namespace weir

@@ -44,6 +44,8 @@ class ClusterAdmin final : public AdminClient {
     return {job.status == "finished" ? Finished : Stopped, job.restarts};
   }
 
+  api::JobInfo info() override { return link_.job_info(job_); }
+
  private:
   AdminRuntime& runtime() const override { return runtime_; }
 

@@ -1,94 +1,49 @@
 // Admin for a job in this process.
 #include <weir/admin/admin.hpp>
 
-#include <cerrno>
-#include <cstdlib>
+#include <future>
 #include <optional>
 
 #include <weir/admin/admin_client.hpp>
-#include <weir/admin/local_changes.hpp>
-#include <weir/base/file_failure.hpp>
-#include <weir/base/operator_warning.hpp>
+#include <weir/admin/local_job.hpp>
+#include <weir/admin/program_server.hpp>
 #include <weir/base/text.hpp>
-#include <weir/base/version.hpp>
+#include <weir/node/api_json.hpp>
 #include <weir/node/job_plan.hpp>
+#include <weir/node/standalone_run.hpp>
 
 namespace weir {
 namespace {
 
-/// Where checkpoints are kept; a temporary one goes with this.
-class StatePlace {
- public:
-  explicit StatePlace(const std::filesystem::path& given) : temporary_(given.empty()), path_(given) {
-    if (!temporary_) return;
-    path_ = std::filesystem::temp_directory_path() / "weir-state-XXXXXX";
-    if (::mkdtemp(path_.data()) == nullptr) throw_file_failure("write", path_, errno);
-  }
-  ~StatePlace() {
-    std::error_code ignored;  // it is left to whoever cleans there
-    if (temporary_) std::filesystem::remove_all(path_, ignored);
-  }
-  StatePlace(const StatePlace&) = delete;
-  StatePlace& operator=(const StatePlace&) = delete;
-
-  const std::string& path() const { return path_; }
-
- private:
-  bool temporary_;
-  std::string path_;
-};
-
-using WarningHandler = std::function<void(const std::string&)>;
-
-/// An exception must not reach the job's actor, so the warning goes to standard error if the callback throws.
-WarningHandler warning_handler(const std::string& job, const LocalJob& options) {
-  return [job, callback = options.on_warning](const std::string& text) {
-    if (!callback) return warn(job, text);
-    try {
-      callback(text);
-    } catch (...) {
-      warn(job, text);
-    }
-  };
-}
-
-EmbeddedJobOptions job_options_of(const LocalJob& options, const WarningHandler& on_warning) {
-  EmbeddedJobOptions job;
-  job.warn = on_warning;
-  job.ended = [on_warning](const JobOutcome& outcome) {
-    if (outcome.state == JobOutcome::State::Failed) on_warning("the job has failed: " + outcome.message);
-  };
-  job.threads = options.threads;
-  job.checkpoint.interval = options.checkpoint_interval;
-  return job;
-}
-
 class LocalAdmin final : public AdminClient {
  public:
   LocalAdmin(caf::actor_system* system, JobDefinition code, const LocalJob& options)
-      : name_(code.name),
-        warn_(warning_handler(name_, options)),
-        stop_timeout_(options.stop_timeout),
-        place_(options.state_dir),
-        job_(std::in_place, plan_job(code, options.options, {.parallelism = options.parallelism}), job_options_of(options, warn_),
-             CheckpointStore::open(place_.path(), {.job = name_, .weir_version = kVersion}).or_throw()) {
-    JobPlan plan;
-    plan.options = options.options;
-    plan.parallelism = options.parallelism;
-    plan.checkpoint_interval = options.checkpoint_interval;
-    admin_ =
-        std::make_unique<EmbeddedAdmin>(*job_, LocalChangesOptions{plan, std::make_shared<const JobDefinition>(std::move(code)), system});
+      : name_(code.name), stop_timeout_(options.stop_timeout) {
+    RunOptions run = run_options_of(code, options, [this] { return temporary_.emplace().path().string(); });
+    Plan plan = plan_job(code, options.options, run.plan);
+    run.identity = identity_of_program(plan.graph, options.options);
+    run.checkpoint_dir = job_checkpoint_dir(run, plan.graph.name);
+    JobPlan recorded = plan_of(run);
+    recorded.options = options.options;
+    run_ = std::make_unique<StandaloneRun>(std::move(plan), run);
+    admin_ = std::make_unique<EmbeddedAdmin>(job(),
+                                             LocalChangesOptions{recorded, std::make_shared<const JobDefinition>(std::move(code)), system});
+    if (!run.admin && !run.dashboard) return;
+    server_.emplace(job(), monitor(), run_->options(), run_->queries());
+    run.job.inform("the dashboard and the HTTP API are at " + to_text(server_->address()));
   }
 
   /// The job ends before its code, which the admin actor's host keeps: tasks may refer to what the code has captured.
   ~LocalAdmin() override {
+    server_.reset();
+    monitor_.reset();
     admin_->runtime().stop();
     if (stop_timeout_ > Duration(0)) {
-      job_->stop();
-      if (!job_->wait_for(stop_timeout_))
-        warn_("the job is cancelled without a last checkpoint, since it has not stopped within " + to_text(stop_timeout_));
+      job().stop();
+      if (job().wait_for(stop_timeout_)) finish();
+      else warn("the job is cancelled without a last checkpoint, since it has not stopped within " + to_text(stop_timeout_));
     }
-    job_.reset();
+    run_.reset();
   }
 
   std::string upload(const Code& code) override {
@@ -98,34 +53,70 @@ class LocalAdmin final : public AdminClient {
   }
 
   void stop() override {
-    job_->stop();
+    job().stop();
     wait();
   }
 
   void wait() override {
-    const auto outcome = job_->wait_for(Duration::max());
-    if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message, outcome->details);
+    const JobOutcome& outcome = finish();
+    if (outcome.state == JobOutcome::State::Failed) throw Failure(outcome.message, outcome.details);
   }
 
   Status status() override {
     using enum Status::State;
-    const auto outcome = job_->wait_for(Duration(0));
-    const std::uint64_t restarts = job_->board().restarts;
+    const auto outcome = job().wait_for(Duration(0));
+    const std::uint64_t restarts = job().board().restarts;
     if (!outcome) return {Running, restarts};
     if (outcome->state == JobOutcome::State::Failed) return {Failed, restarts, outcome->message};
     return {outcome->state == JobOutcome::State::Finished ? Finished : Stopped, restarts};
   }
 
+  api::JobInfo info() override {
+    std::promise<std::string> json;
+    const auto receive = [&json](std::uint32_t /*status*/, std::string body) { json.set_value(std::move(body)); };
+    monitor().answer(std::make_shared<AdminCall>(AdminCall{"GET", "/api/v1/jobs/" + std::to_string(kLocalJob), "", receive}));
+    return api::from_json<api::JobInfo>(json.get_future().get()).or_throw();
+  }
+
+  void savepoint(const std::filesystem::path& directory) override { job().write_savepoint(directory).or_throw(); }
+
  private:
   AdminRuntime& runtime() const override { return admin_->runtime(); }
   void release(const std::string& code) override { admin_->changes().drop_code(code); }
 
+  EmbeddedJob& job() const { return *run_->job(); }
+  void warn(const std::string& text) const { run_->options().job.warn(text); }
+
+  /// Monitoring costs threads, so it begins with its first use.
+  ProgramJobs& monitor() {
+    std::call_once(monitored_, [this] { monitor_ = std::make_unique<ProgramJobs>(job(), *admin_, run_->options().state_dir); });
+    return *monitor_;
+  }
+
+  /// Waits for the job's end, its last upload and its final savepoint.
+  const JobOutcome& finish() {
+    std::call_once(finished_, [this] {
+      const JobOutcome ended = job().wait_for(Duration::max()).value();
+      try {
+        outcome_ = run_->finish(ended);
+      } catch (const Failure& failure) {
+        outcome_ = {JobOutcome::State::Failed, failure.what()};
+      }
+      if (outcome_.state != ended.state) warn(outcome_.message);
+    });
+    return outcome_;
+  }
+
   std::string name_;
-  WarningHandler warn_;
   Duration stop_timeout_;
-  StatePlace place_;
-  std::optional<EmbeddedJob> job_;
+  std::optional<TemporaryStateDirectory> temporary_;
+  std::unique_ptr<StandaloneRun> run_;
   std::unique_ptr<EmbeddedAdmin> admin_;
+  std::once_flag monitored_;
+  std::unique_ptr<ProgramJobs> monitor_;
+  std::optional<ProgramServer> server_;
+  std::once_flag finished_;
+  JobOutcome outcome_;
 };
 
 }  // namespace

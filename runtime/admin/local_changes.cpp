@@ -26,7 +26,8 @@ std::shared_ptr<const Plan> way_back(const Plan* old, PlanOptions options, const
 
 api::StateEffects effects_between(const Plan& before, const Plan& now, const std::vector<std::string>& drop_state) {
   try {
-    return effects_of_upgrade(outline_of(before), outline_of(now), drop_state);
+    const JobOutline old = outline_of(before);
+    return effects_of_upgrade(old, outline_after(now, old.script), drop_state);
   } catch (...) {  // the job's own code runs here
     return unknown_effects(current_exception_text(), drop_state);
   }

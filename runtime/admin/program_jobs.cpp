@@ -114,6 +114,7 @@ void ProgramJobs::refresh() {
   }
   const auto ran_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(steady_now() - tasks.began).count());
   for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) live_.note(task, tasks.board->tasks[task].figures(task, ran_ns));
+  if (record_.outcome) record_.totals = live_.totals();
 }
 
 void ProgramJobs::answer(const std::shared_ptr<AdminCall>& call) {

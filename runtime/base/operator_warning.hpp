@@ -1,4 +1,5 @@
-// What an operator cannot pass on as a failure or a record, but people should see: one line on standard error.
+// What an operator cannot pass on as a failure or a record, but people should see: one line on standard error, unless there is
+// a WarningRoute.
 #pragma once
 
 #include <string>

@@ -33,7 +33,7 @@ struct CommandGroup {
 std::vector<CommandGroup> command_groups(const CLI::App& app) {
   std::vector<CommandGroup> groups = {
       {"Run jobs", {"submit", "sql", "stop", "start", "cancel", "savepoint", "forget"}},
-      {"Inspect jobs", {"jobs", "job", "top", "checkpoints", "logs", "tap", "query"}},
+      {"Inspect jobs", {"jobs", "job", "top", "checkpoints", "logs", "tap", "query", "state"}},
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job",
        {"upgrade", "rebuild", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
@@ -207,6 +207,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_restore_command(app, invocation);
   add_recover_command(app);
   add_token_command(app, invocation);
+  add_state_command(app, invocation);
   add_cert_command(app, invocation);
   add_completion_command(app, invocation);
   add_connectors_command(app, invocation);

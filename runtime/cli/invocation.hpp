@@ -37,8 +37,6 @@ struct Connection {
   std::filesystem::path ca;             // with it the node is spoken to by TLS
 };
 
-enum class Output : std::uint8_t { Text, Json };
-
 struct Invocation {
   Connection connection;
   bool json = false;
@@ -91,6 +89,7 @@ void add_node_list_command(CLI::App& app, Invocation& invocation);  // nodes, dr
 void add_tap_command(CLI::App& app, Invocation& invocation);
 void add_top_command(CLI::App& app, Invocation& invocation);
 void add_query_command(CLI::App& app, Invocation& invocation);
+void add_state_command(CLI::App& app, Invocation& invocation);
 void add_cert_command(CLI::App& app, Invocation& invocation);
 void add_restore_command(CLI::App& app, Invocation& invocation);
 void add_recover_command(CLI::App& app);

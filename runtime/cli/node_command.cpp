@@ -2,6 +2,7 @@
 #include <weir/cli/invocation.hpp>
 
 #include <cstdlib>
+#include <fstream>
 #include <iostream>
 #include <memory>
 
@@ -11,6 +12,8 @@
 
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
+#include <weir/cli/text_table.hpp>
+#include <weir/node/bundle.hpp>
 #include <weir/node/node_options.hpp>
 #include <weir/node/openapi.hpp>
 
@@ -23,6 +26,7 @@ struct NodeLine {
   bool print = false;
   bool print_api = false;
   bool check = false;
+  bool checks_bundles = false;
 };
 
 std::optional<std::string> variable(const std::string& name) {
@@ -51,6 +55,27 @@ NodeOptions read(const NodeLine& line) {
   return std::move(*options);
 }
 
+/// Only reads, since the node of the earlier release is still running. Returns the exit status.
+int list_bundles_to_rebuild(const std::filesystem::path& data) {
+  TextTable table({{"JOB"}, {"BUILT FOR"}, {"BUNDLE"}});
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(data / "bundles", error)) {
+    if (file.path().extension() != ".so") continue;
+    if (!std::ifstream(file.path())) throw Misuse("cannot read " + file.path().string() + "; run this command as the node's user");
+    const auto mark = read_bundle_mark(file.path());
+    if (mark && !check_bundle_mark(*mark, own_bundle_mark(mark->job))) table.add({mark->job, mark->version, file.path().stem().string()});
+  }
+  if (error) throw Misuse("cannot read the bundles in " + data.string() + ": " + error.message() + "; pass the node's --config or --data");
+  if (table.empty()) {
+    std::cout << "Weir " << kVersion << " can run all bundles of this node.\n";
+    return kDone;
+  }
+  std::cout << "Weir " << kVersion << " cannot run the C++ code of these bundles. Rebuild them before you restart this node,\n"
+            << "and deploy them with 'weir upgrade' before you restart the last one.\n\n"
+            << table.text();
+  return kFailed;
+}
+
 void run(Invocation& invocation, const NodeLine& line, const NodeProgram& node) {
   for (const std::string& told : unknown_variables(all_variables())) std::cerr << "weir: warning: " << printable(told) << '\n';
   if (line.print_api) {
@@ -60,6 +85,10 @@ void run(Invocation& invocation, const NodeLine& line, const NodeProgram& node) 
   const NodeOptions options = read(line);
   if (line.print) {
     std::cout << to_toml(options);
+    return;
+  }
+  if (line.checks_bundles) {
+    invocation.status = list_bundles_to_rebuild(options.data);
     return;
   }
   if (auto checked = check_node_options(options); !checked) throw Misuse(checked.error().message);
@@ -85,6 +114,7 @@ void add_node_command(CLI::App& app, Invocation& invocation, const NodeProgram& 
   command->add_flag("--print-config", line->print, "print all settings as TOML, with defaults and units, and exit");
   command->add_flag("--print-api", line->print_api, "print the OpenAPI description of the HTTP API, and exit");
   command->add_flag("--check-config", line->check, "check settings, certificates and token, and exit");
+  command->add_flag("--check-bundles", line->checks_bundles, "list the node's bundles that must be rebuilt for this release, and exit");
   for (const NodeSetting& setting : node_settings()) {
     CLI::Option* option = command->add_option(setting.option(), line->given[setting.key], setting.help)->option_text(takes(setting))->group("Settings");
     option->expected(1)->multi_option_policy(setting.kind == NodeSetting::Kind::List ? CLI::MultiOptionPolicy::TakeAll : CLI::MultiOptionPolicy::Throw);

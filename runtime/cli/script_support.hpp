@@ -21,6 +21,8 @@ struct SubmitRequest;
 
 namespace weir::cli {
 
+enum class Output : std::uint8_t { Text, Json };
+
 /// Statements that change external catalogs. They throw Failure.
 using CatalogChanges = std::vector<std::function<void()>>;
 
@@ -74,6 +76,8 @@ struct ScriptSupport {
   /// The output of `weir connectors [NAME]`, without and with --json. They throw Misuse for an unknown name.
   std::function<std::string(const std::string& name)> connectors_text;
   std::function<std::string(const std::string& name)> connectors_json;
+  /// What `weir state` prints.
+  std::function<std::string(const std::string& location, Output output)> list_state = {};
 };
 
 inline bool is_script(const std::filesystem::path& file) { return file.extension() == ".sql" || file.extension() == ".py"; }

@@ -61,8 +61,9 @@ void describe(const WorkerLine& line) {
       return;
     }
     const auto given = parse_settings(line.settings);
-    const std::string json =
-        line.state ? to_json(outline_of(plan_job(bundle.job(), given, line.plan))) : describe_job(bundle.job(), given, line.plan);
+    const std::string earlier = run && run->restores ? read_owned_bundle(run->bundle).text : "";
+    const std::string json = line.state ? to_json(outline_after(plan_job(bundle.job(), given, line.plan), earlier))
+                                        : describe_job(bundle.job(), given, line.plan);
     std::cout << json << '\n';
   } catch (const std::exception& exception) {
     throw Misuse(exception_error(exception));

@@ -1,4 +1,5 @@
-// A paused source is not polled. One that needs to know about the pause implements this interface in addition to SourceOperator.
+// A paused source is not polled. One that needs to know about the pause implements this interface in addition to SourceOperator
+// or Source<T>.
 #pragma once
 
 namespace weir {

@@ -7,9 +7,9 @@
 //   abi     := what else code and node must have in common; only compared for equality, and shown
 //   job     := the name that WEIR_JOB was given
 //
-// The abi names what changes how objects lie in memory or how calls are made: processor, compiler's and library's ABI, language,
+// The abi names what changes how objects lie in memory or how calls are made: processor, standard library, language,
 // sanitizers, and a number made from the sizes of the types that both sides touch, which tells most builds of one version number
-// apart. NDEBUG changes none of it.
+// apart. NDEBUG changes none of it, and neither does the choice between g++ and clang.
 #pragma once
 
 #include <array>
@@ -76,7 +76,7 @@ consteval void append_abi(BundleMarkBytes& mark) {
 #else
   mark.append("other");
 #endif
-  mark.append(" ").append(std::uint64_t{sizeof(void*) * 8}).append("-bit, c++abi ").append(std::uint64_t{__GXX_ABI_VERSION});
+  mark.append(" ").append(std::uint64_t{sizeof(void*) * 8}).append("-bit");
 #ifdef _GLIBCXX_RELEASE
   mark.append(", libstdc++ ").append(std::uint64_t{_GLIBCXX_RELEASE}).append(_GLIBCXX_USE_CXX11_ABI ? "" : " old strings");
 #else

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <utility>
 
+#include <weir/graph/job_script.hpp>
 #include <weir/state/storage_location.hpp>
 
 namespace weir {
@@ -66,6 +68,10 @@ void JobGraph::validate() const {
   }
 }
 
+void JobGraph::plan_script() {
+  if (script && !std::exchange(is_script_planned, true)) script->add_to(*this);
+}
+
 std::optional<std::string> JobGraph::source_without_event_time(NodeId node) const {
   std::optional<std::string> source;
   std::set<NodeId> seen{node};
@@ -74,7 +80,7 @@ std::optional<std::string> JobGraph::source_without_event_time(NodeId node) cons
     open.pop_back();
     const bool is_source = nodes[at].kind == GraphNode::Kind::Source;
     if (nodes[at].times == GraphNode::Times::Given || (is_source && nodes[at].times != GraphNode::Times::None)) return std::nullopt;
-    if (is_source) source = nodes[at].name;
+    if (nodes[at].times == GraphNode::Times::None) source = nodes[at].name;
     for (const GraphEdge& edge : edges) {
       if (edge.to == at && seen.insert(edge.from).second) open.push_back(edge.from);
     }

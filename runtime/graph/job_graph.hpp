@@ -72,6 +72,8 @@ enum class Acknowledges : std::uint8_t {
   Progress,  // if checkpointed, despite temporary state: the next run does not start there, or the user accepts the loss
 };
 
+class JobListener;
+class JobScript;
 struct CheckpointStorage;
 struct KeyedSink;
 
@@ -89,7 +91,7 @@ struct GraphNode {
   enum class Times : std::uint8_t {
     Passed,  // as what it reads; of a source: perhaps
     Given,   // its records have event times
-    None,    // of a source: they have none
+    None,    // they have none
   };
   Times times = Times::Passed;
   std::optional<std::uint32_t> most_parallelism = {};  // more tasks would write one file, or see parts of one whole
@@ -108,6 +110,7 @@ struct GraphNode {
   bool prints_select = false;                       // of a sink: it prints the result of a bare SELECT
 
   std::shared_ptr<const KeyedSink> keyed = {};  // see keyed_sinks.hpp; shared by the copies of the graph
+  std::shared_ptr<JobListener> listener = {};   // see job_listener.hpp; shared likewise
 };
 
 struct GraphEdge {
@@ -146,6 +149,12 @@ struct JobGraph {
   /// As a script sets it, or null. Its settings may contain secrets. Shared by the copies of the graph.
   std::shared_ptr<const CheckpointStorage> checkpoint_storage = {};
   std::shared_ptr<const PlanEffects> effects = {};  // of an edit, if a script was planned to report them; shared by the copies of the graph
+
+  std::shared_ptr<JobScript> script = {};  // the SQL of a C++ job; shared by the copies of the graph
+  bool is_script_planned = false;
+
+  /// Adds the operators of `script`, unless they are there. Throws Failure.
+  void plan_script();
 
   /// Returns `checkpoint_storage`, or the default.
   CheckpointStorage storage() const;

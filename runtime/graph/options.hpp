@@ -84,6 +84,7 @@ class Options {
   };
 
   explicit Options(std::map<std::string, std::string> given = {}, Mode mode = Mode::Run);
+  Mode mode() const { return mode_; }
 
   /// Text. All of these throw Failure when a required option is missing or a value is not of the kind.
   std::string get(const std::string& name, OptionSpec spec = {}) const;

@@ -198,6 +198,7 @@ std::vector<NodeInput> inputs_of_node(const JobGraph& graph, NodeId node, const 
 }  // namespace
 
 Plan Plan::make(JobGraph graph, const PlanOptions& options) {
+  graph.plan_script();
   graph.validate();
   chain_readers(graph);
   join_commit_groups(graph);

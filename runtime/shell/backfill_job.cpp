@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/node/bundle.hpp>
 #include <weir/node/job_outline.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/rows/history_check.hpp>
@@ -93,15 +94,6 @@ bool replaces_code(const ScriptBundle& old, const ScriptBundle& edited) {
 }
 
 }  // namespace
-
-ScriptBundle read_owned_bundle(const std::string& file) {
-  std::ostringstream bytes;
-  outside_confinement([&] { return (bytes << std::ifstream(file, std::ios::binary).rdbuf()).good(); });
-  auto bundle = script_bundle_of(bytes.str());
-  if (!bundle || owner_of_bundle(bytes.str()) != (confinement() != nullptr ? confinement()->owner : ""))
-    throw Failure("cannot read the script's bundle " + file);
-  return *std::move(bundle);
-}
 
 std::vector<std::string> incomplete_results_of(const Options& options) {
   return backfill::incomplete_results(backfill_option(options, backfill::kSinksOption));

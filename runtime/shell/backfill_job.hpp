@@ -16,7 +16,4 @@ JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& j
 /// Returns the views and sinks that have missed a backfill, given the options of a job on a cluster.
 std::vector<std::string> incomplete_results_of(const Options& options);
 
-/// Reads a bundle that belongs to the owner of this process, despite its confinement. Only a node may choose the file. Throws Failure.
-ScriptBundle read_owned_bundle(const std::string& file);
-
 }  // namespace weir::shell

@@ -1,10 +1,13 @@
 // The binary `weir`.
+#include <weir/base/installation.hpp>
 #include <weir/cli/invocation.hpp>
 #include <weir/node/node_daemon.hpp>
 #include <weir/shell/python_commands.hpp>
 #include <weir/shell/query_runner.hpp>
 #include <weir/shell/script_process.hpp>
 #include <weir/shell/sql_support.hpp>
+
+const bool weir_is_command = true;
 
 int main(int argc, char** argv) {
   if (argc == 2 && argv[1] == weir::shell::kQueryProcessWord) return weir::shell::run_query_process();

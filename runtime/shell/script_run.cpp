@@ -20,7 +20,6 @@
 #include <weir/node/state_file.hpp>
 #include <weir/node/state_owner.hpp>
 #include <weir/node/uploaded_state.hpp>
-#include <weir/shell/query_runner.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/state_changes.hpp>
 #include <weir/shell/stored_catalogs.hpp>
@@ -89,11 +88,6 @@ std::string origin_of_script(const sql::Script& script, const PythonJob& python)
   std::error_code ignored;
   if (!python.connectors().by_name.contains("python") && !std::filesystem::is_regular_file(script.name, ignored)) return "";
   return std::filesystem::absolute(script.name, ignored).lexically_normal().string();
-}
-
-std::shared_ptr<QueryService> queries_of_run(EmbeddedJob& job, const RunOptions& options) {
-  return start_run_queries([&job](const wire::ViewQuestion& wanted) { return job.ask_views(wanted); },
-                           options.state_dir.empty() ? sql::Reading::Live : sql::Reading::Checkpoint);
 }
 
 }  // namespace
@@ -178,7 +172,8 @@ bool ScriptRun::has_option(const std::string& name) const { return given_.contai
 bool ScriptRun::keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const {
   const auto is_given = [&](const char* option) { return has_option(option); };
   return (settings.checkpoint_interval || is_given("checkpoint-interval")) && settings.checkpoint_directory.empty() &&
-         std::ranges::none_of(std::array{"state-dir", "checkpoint-dir", "resume", "start-over", "savepoint", "admin"}, is_given);
+         std::ranges::none_of(std::array{"state-dir", "checkpoint-dir", "resume", "start-over", "savepoint", "admin", "postgres"},
+                              is_given);
 }
 
 std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSettings& settings) const {
@@ -220,7 +215,6 @@ RunOptions ScriptRun::run_options(const sql::ScriptSettings& settings) {
   if (is_trial()) isolate_trial(options);
   options.is_script = true;
   options.is_state_dir_derived = has_own_directory();
-  options.start_queries = queries_of_run;
   return options;
 }
 
@@ -252,6 +246,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
       options.live_savepoints.clear();
       options.savepoint = options.from_savepoint = options.stats = "";
       options.admin.reset();
+      options.postgres.reset();
       options.has_successor = true;
     } else if (is_remote_url(settings.checkpoint_directory) && options.checkpoint_dir.empty() && !is_trial()) {
       planned_.notices.push_back({planned[i]->location,
@@ -283,17 +278,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
 }
 
 // The job is restored from its newest checkpoint, local or uploaded, and otherwise from the savepoint.
-StorageLocation ScriptRun::stored_state_of(const Job& job) {
-  const RunOptions& options = job.options;
-  if (options.start == StartMode::Resume) {
-    const auto local =
-        options.state_dir.empty() ? std::vector<std::uint64_t>() : state_directory_of(job.plan, options).store().checkpoints();
-    if (resumes_from_upload(peek_uploaded(options.checkpoint_dir), local.empty() ? 0 : local.front(), options))
-      return options.checkpoint_dir;
-    if (!local.empty()) return options.state_dir;
-  }
-  return {options.from_savepoint, options.job.storage};
-}
+StorageLocation ScriptRun::stored_state_of(const Job& job) { return restored_location(job.plan.graph.name, job.options); }
 
 std::map<std::size_t, std::string> ScriptRun::stored_plans_if_different() const {
   std::map<std::size_t, std::string> records;

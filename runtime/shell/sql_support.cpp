@@ -8,6 +8,7 @@
 #include <weir/cli/printable.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/node/api_types.hpp>
+#include <weir/node/bundle.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/shell/backfill_job.hpp>
 #include <weir/shell/connector_listing.hpp>
@@ -16,6 +17,7 @@
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
 #include <weir/shell/state_changes.hpp>
+#include <weir/shell/state_listing.hpp>
 #include <weir/state/storage_location.hpp>
 
 namespace weir::shell {
@@ -183,7 +185,8 @@ cli::ScriptSupport sql_support() {
           .check_savepoint = check_savepoint,
           .check_upgrade = require_accepted,
           .connectors_text = connectors_text,
-          .connectors_json = connectors_json};
+          .connectors_json = connectors_json,
+          .list_state = state_listing};
 }
 
 }  // namespace weir::shell

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/operators/timer_service.hpp>
 #include <weir/testing/plan_runner.hpp>
 
 namespace weir {
@@ -145,6 +146,23 @@ Harness::Snapshot Harness::snapshot() {
   runner_->publish();
   run();
   return snapshot;
+}
+
+Harness::Counts Harness::counts(const std::string& name) {
+  if (std::ranges::count(graph_.nodes, name, &GraphNode::name) == 0) throw Failure("the pipeline has no operator '" + name + "'");
+  const Snapshot taken = snapshot();
+  const auto stored = taken.stored_->operators.find(name);
+  Counts found;
+  if (stored == taken.stored_->operators.end()) return found;
+  for (const StoredTask& task : stored->second.tasks) {
+    for (const StateChunk& chunk : task.chunks) {
+      if (chunk.kind != ChunkKind::Entries || chunk.table.starts_with(kOnlyOnDisk)) continue;
+      if (chunk.table == kEventTimersTable) found.event_timers += chunk.block.rows;
+      else if (chunk.table == kProcessingTimersTable) found.processing_timers += chunk.block.rows;
+      else found.entries += chunk.block.rows;
+    }
+  }
+  return found;
 }
 
 void Harness::restore(const Snapshot& snapshot, std::optional<std::uint32_t> parallelism) {

@@ -84,6 +84,16 @@ class Harness {
 
   // State.
 
+  /// What a process function holds for all of its keys. Each element of a list and each entry of a map counts as one entry.
+  struct Counts {
+    std::size_t entries = 0;
+    std::size_t event_timers = 0;
+    std::size_t processing_timers = 0;
+    friend bool operator==(const Counts&, const Counts&) = default;
+  };
+  /// Takes a snapshot to count them. Throws Failure if no operator has this name.
+  Counts counts(const std::string& name);
+
   Snapshot snapshot();
   /// Begins anew with the snapshot's state, at this parallelism, or that which there was; the clock goes on. What has happened since is lost,
   /// and outputs are empty. Throws Failure, in the words of a job that is started, when the pipeline cannot read the snapshot.

@@ -9,13 +9,6 @@
 #include <weir/state/overflow_table.hpp>
 
 namespace weir {
-namespace {
-
-struct StoredEntryKey {
-  std::uint64_t hash = 0;
-  std::string_view position;
-  std::string_view key;
-};
 
 StoredEntryKey parse_entry_key(std::string_view stored) {
   constexpr std::size_t kFrameBytes = sizeof(std::uint64_t) + sizeof(std::uint32_t);
@@ -27,8 +20,6 @@ StoredEntryKey parse_entry_key(std::string_view stored) {
   const auto hash = take_big_endian<std::uint64_t>(stored);
   return {hash, stored.substr(0, position_bytes), stored.substr(position_bytes, key_bytes)};
 }
-
-}  // namespace
 
 OverflowEntries::OverflowEntries(OperatorState& state, const std::string& table, const EntryType& type)
     : table_(table), ownership_(state.scope().ownership), packer_(table, type) {

@@ -21,6 +21,14 @@ namespace weir {
 class OverflowTable;
 class RestoredOverflow;
 
+/// The parts of a key in the store, whose bytes they borrow.
+struct StoredEntryKey {
+  std::uint64_t hash = 0;
+  std::string_view position;
+  std::string_view key;
+};
+StoredEntryKey parse_entry_key(std::string_view stored);
+
 class OverflowEntries final : public Table {
  public:
   /// The caller must declare the result under overflow_name(table), after its time to live if it has one.

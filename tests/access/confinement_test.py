@@ -164,8 +164,12 @@ class Confinement(TokensTest):
         head = b"-- weir script 2\n-- job: j\n-- file: j.py\n-- time zone: UTC\n-- number: 0\n-- text bytes: 9\n\n"
         for bundle in (b"\x7fELF", head + b"SELECT 1;pickled"):
             self.assertIn("must be SQL scripts", self.api("alice", "POST", "bundles", bundle, status=403)["error"])
-        for function in ("'os.getcwd' LANGUAGE PYTHON", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
+        for function in ("'os.getcwd' LANGUAGE PYTHON", "'f' LANGUAGE CPP USING ARTIFACT 'f.so'", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
             self.assert_denied(f"CREATE FUNCTION f AS {function}; SELECT f();")
+        self.assert_denied(
+            "CREATE TABLE t (k INT PRIMARY KEY NOT ENFORCED, v INT)"
+            f"WITH ('connector' = 'savepoint', 'state.path' = '{self.home}/s', 'operator.uid' = 'f'); SELECT * FROM t;"
+        )
         self.api("root", "POST", "query", {"sql": "CREATE FUNCTION stored AS 'os.getcwd' LANGUAGE PYTHON"})
         self.assertIn("permission denied", self.preview("alice", "SELECT stored();"))
         self.assertIn("only a job can call", self.api("chart", "POST", "query", {"sql": "SELECT stored()"}, status=400)["error"])

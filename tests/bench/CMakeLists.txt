@@ -46,3 +46,9 @@ target_link_libraries(simdjson_loop PRIVATE simdjson::simdjson)
 target_compile_options(simdjson_loop PRIVATE -march=native)
 add_executable(log_loop EXCLUDE_FROM_ALL feeds/log_loop.cpp)
 target_compile_options(log_loop PRIVATE -march=native)
+
+# Embedded jobs, with the C library's allocator, and SQL in a job's program.
+add_executable(push_bench EXCLUDE_FROM_ALL embedding/push_bench.cpp)
+weir_embed(push_bench)
+weir_add_job(bridge_bench embedding/bridge_bench.cpp SQL)
+set_target_properties(bridge_bench bridge_bench_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)

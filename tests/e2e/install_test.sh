@@ -53,6 +53,22 @@ echo 'weir_add_job(changeable empty.cpp $<TARGET_OBJECTS:cpu_average> ADMIN)' >>
 cmake --build build --target changeable >changeable.log || { cat changeable.log; exit 1; }
 [[ $(build/changeable --help) == *--admin* ]] || fail "a program that asks for ADMIN has no --admin"
 
+# Weir and its SQL inside a plugin, which a host loads with local symbols. The long set compiles it, a bundle and functions with clang.
+mkdir plugin
+cp "$source"/tests/bridge/plugin/* "$source/examples/sql_bridge/price_functions.cpp" cpu_average.cpp plugin
+{ cmake -S plugin -B plugin/build -G Ninja -DCMAKE_BUILD_TYPE=None -DCMAKE_PREFIX_PATH="$scratch/prefix" ${long:+-DCMAKE_CXX_COMPILER=clang++-19} &&
+  cmake --build plugin/build --target plugin ${long:+all}; } >plugin.log || { cat plugin.log; exit 1; }
+! ldd plugin/build/libplugin.so | grep tcmalloc || fail "an embedded Weir replaces the allocator of its host"
+python3 -c 'import ctypes; ctypes.CDLL("plugin/build/libplugin.so").write_numbers()'
+[[ $("$scratch/prefix/bin/weir" sql --quiet -e "CREATE TABLE t (n INT) WITH ('connector' = 'filesystem', 'path' = 'numbers', 'format' = 'avro');
+  SELECT * FROM t") == '+I[42]' ]] || fail "the plugin has not written its row through a module"
+if [[ $long ]]; then
+  plugin/build/cpu_average --input readings.csv | sort | diff - <(sort rows.txt) || fail "clang's program gives other rows"
+  "$scratch/prefix/bin/weir" worker --describe plugin/build/lib/jobs/cpu_average.so --set input=x >/dev/null || fail "clang's bundle is refused"
+  [[ $("$scratch/prefix/bin/weir" sql --quiet -e "CREATE FUNCTION net AS 'net' LANGUAGE CPP
+    USING ARTIFACT 'plugin/build/lib/functions/price_functions.so'; SELECT net(5, 0.25)") == '+I[4.0]' ]] || fail "clang's function is wrong"
+fi
+
 # A program with an actor of its own, built as the page says.
 if [[ $long ]]; then
   cp "$source/examples/admin/steering.cpp" .
@@ -126,6 +142,8 @@ mistake '.sink("report", weir::Console{})' '.sink(weir::Console{})' "$no_name"
 
 mistake "$key" ".map([](const Reading& r) { return Bare{int(r.cpu)}; }).filter([](const Bare& b) { return b.n > 0; });
   pipeline.source(\"more\", weir::JsonLines<Reading>{})$key" "$no_record" "$bare"
+mistake "$key" "$key"'.process("p", F{})'"$key" 'the struct must be copyable' \
+  'struct F { using Out = Reading; std::unique_ptr<int> model; void process(const Reading&, auto&) {} };'
 mistake 'std::string host;' 'std::vector<std::string> host;' 'a CSV record has only numbers'
 mistake "$key" '.process("p", F{})'"$key" 'process: pass a struct that declares its output type, `using Out = Type;`' \
   'struct F { void process(const Reading&, auto&) {} };'

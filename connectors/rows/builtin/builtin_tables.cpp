@@ -7,6 +7,7 @@ TableConnectors builtin_connectors() {
                       {"datagen", datagen_connector()},
                       {"faker", faker_connector()},
                       {"nexmark", nexmark_connector()},
+                      {"savepoint", savepoint_connector()},
                       {"socket", socket_connector()},
                       {"print", print_connector()},
                       {"blackhole", blackhole_connector()}}};

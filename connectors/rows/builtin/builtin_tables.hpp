@@ -11,6 +11,7 @@ TableConnectorPtr filesystem_connector();
 TableConnectorPtr datagen_connector();
 TableConnectorPtr faker_connector();
 TableConnectorPtr nexmark_connector();
+TableConnectorPtr savepoint_connector();
 TableConnectorPtr socket_connector();
 TableConnectorPtr print_connector();
 TableConnectorPtr blackhole_connector();

@@ -82,6 +82,7 @@ struct SourceProperties {
   bool transactional = false;      // its source implements SourceTransactions
   bool has_vector_search = false;  // see LookupPlan::top_k
   bool skips_snapshot = false;     // a new job gets changes of rows that it has not read
+  bool is_stream = false;          // operators of the same job produce the rows and their watermarks; see runtime/bridge
 };
 
 /// Every reader of the rows drops those in which this column has none of these values.
@@ -211,7 +212,7 @@ struct TableConnectors {
   double rows_per_second = 0;  // for the ReadPlans that have none
 };
 
-/// filesystem, datagen, nexmark, socket, print and blackhole.
+/// filesystem, datagen, nexmark, savepoint, socket, print and blackhole.
 TableConnectors builtin_connectors();
 
 /// A table with its connector. A value.

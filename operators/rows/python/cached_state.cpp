@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <weir/rows/packed_rows.hpp>
+#include <weir/rows/view_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -20,13 +21,16 @@ constexpr std::size_t kWriteBackBackoff = 64;                      // growth is 
 
 CachedState::CachedState(OperatorContext& context, PythonChannel& channel, Partitioning names, Fields key_fields, PythonState spec)
     : context_(context), channel_(channel), key_fields_(std::move(key_fields)), spec_(std::move(spec)), limit_bytes_(spec_.cache_bytes) {
+  Fields types{{"key", DataType::row(key_fields_)}};
   spec_.times_to_live.resize(spec_.values.size());
   for (std::size_t i = 0; i < spec_.values.size(); ++i) {
     const std::optional<Duration>& ttl = spec_.times_to_live[i];
     names.stored_values = to_text(spec_.values[i].type);
-    tables_.emplace_back(context, names.table_name("value " + spec_.values[i].name), ttl);
+    types.push_back({names.table_name("value " + spec_.values[i].name), DataType::row({spec_.values[i]})});
+    tables_.emplace_back(context, types.back().name, ttl);
     if (ttl) shortest_ttl_ = std::min(*ttl, shortest_ttl_.value_or(*ttl));
   }
+  context.state().label(kPythonStateTypes, packed_columns(types));
 }
 
 void CachedState::connect() {

@@ -27,6 +27,10 @@
 
 namespace weir::rows {
 
+/// The annotation with the types that a reader of savepoints needs, as packed_columns(): a ROW with the key's columns, and then for each
+/// value its table, as a ROW with that one field.
+inline constexpr const char* kPythonStateTypes = "~disk about python types";
+
 class CachedState {
  public:
   CachedState(OperatorContext& context, PythonChannel& channel, Partitioning names, Fields key_fields, PythonState spec);

@@ -30,6 +30,7 @@ void HostedBag::for_each(const Visit& visit) const {
 
 HostedAccumulators::HostedAccumulators(const std::shared_ptr<const UserCall>& call, std::string_view shape)
     : call_(call), instance_(call), results_(call->signature.result), arguments_(vectors_for(call->signature.parameters)) {
+  if (call->function.native) native_.emplace(call);
   const auto hash = static_cast<std::uint32_t>(hash_bytes(shape));
   tag_.assign(reinterpret_cast<const char*>(&hash), sizeof hash);
 }
@@ -110,18 +111,28 @@ void HostedAccumulators::send_if_full() {
   if (steps_.size() >= kMostQueuedSteps || accumulator_bytes_ >= kMostQueuedAccumulatorBytes) send();
 }
 
+NativeCall::Applied HostedAccumulators::ask_process(const Vectors& columns) {
+  MessageWriter request = instance_.request(UserRequest::Aggregate, columns, rows_);
+  request.add_entries<Step>(steps_);
+  for (const std::string& accumulator : loaded_) request.add(accumulator);
+  MessageReader answer = instance_.ask(request, task_);
+  NativeCall::Applied applied{instance_.read_results(answer, requested_results_), {}};
+  for (auto saves = std::ranges::count(steps_, static_cast<std::uint32_t>(Operation::Save), &Step::operation); saves > 0; --saves)
+    applied.saved.emplace_back(answer.take());
+  return applied;
+}
+
 void HostedAccumulators::send() {
   const Vectors columns = share(std::exchange(arguments_, vectors_for(call_->signature.parameters)));
-  MessageWriter request = instance_.request(UserRequest::Aggregate, columns, std::exchange(rows_, 0));
-  request.add_entries<Step>(steps_);
-  for (const std::string& accumulator : std::exchange(loaded_, {})) request.add(accumulator);
-  accumulator_bytes_ = 0;
-  MessageReader answer = instance_.ask(request, task_);
-  results_.append(instance_.read_results(answer, std::exchange(requested_results_, 0)));
+  const NativeCall::Applied applied = native_ ? native_->apply(steps_, columns, loaded_) : ask_process(columns);
+  loaded_.clear();
+  rows_ = requested_results_ = accumulator_bytes_ = 0;
+  results_.append(applied.results);
+  auto saved = applied.saved.begin();
   for (const Step& step : steps_) {
     if (step.operation != static_cast<std::uint32_t>(Operation::Save)) continue;
     HostedBag& bag = *handles_[step.handle].bag;
-    bag.estimated_bytes_ = bag.stored_.assign(tag_).append(answer.take()).size();
+    bag.estimated_bytes_ = bag.stored_.assign(tag_).append(*saved++).size();
   }
   steps_.clear();
 }

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <weir/rows/bags.hpp>
+#include <weir/rows/native_call.hpp>
 #include <weir/rows/row_batch.hpp>
 #include <weir/rows/user_channel.hpp>
 
@@ -39,13 +40,13 @@ class HostedBag final : public Bag {
 
 class HostedAccumulators : public std::enable_shared_from_this<HostedAccumulators> {
  public:
-  enum class Operation : std::uint8_t { Create, Load, Add, Retract, Merge, Result, Save, Drop };
+  using Operation = AccumulatorOperation;
 
   /// `shape` describes the format of the stored values.
   HostedAccumulators(const std::shared_ptr<const UserCall>& call, std::string_view shape);
   void open(const OperatorContext& task) {
     task_ = &task;
-    instance_.prepare(task);
+    if (!native_) instance_.prepare(task);
   }
 
   /// The prefix of each stored value. untagged() removes it, and refuses a value of another format.
@@ -63,11 +64,7 @@ class HostedAccumulators : public std::enable_shared_from_this<HostedAccumulator
 
  private:
   friend class HostedBag;
-  struct Step {
-    std::uint32_t operation;
-    std::uint32_t handle;
-    std::uint32_t other;
-  };
+  using Step = AccumulatorStep;
   struct Handle {
     HostedBag* bag = nullptr;
     bool is_listed = false;  // in changed_
@@ -80,9 +77,11 @@ class HostedAccumulators : public std::enable_shared_from_this<HostedAccumulator
   /// Saves all changed accumulators at once: when one is stored, the others follow.
   void save_changed();
   void send();
+  NativeCall::Applied ask_process(const Vectors& columns);
 
   std::shared_ptr<const UserCall> call_;
   UserInstance instance_;
+  std::optional<NativeCall> native_;  // takes the place of the instance for a function in C++
   const OperatorContext* task_ = nullptr;
   std::string tag_;
   std::vector<Handle> handles_;

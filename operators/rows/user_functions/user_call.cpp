@@ -3,17 +3,22 @@
 #include <utility>
 
 #include <weir/rows/hosted_kernel.hpp>
+#include <weir/rows/native_call.hpp>
 #include <weir/rows/user_channel.hpp>
 
 namespace weir::rows {
 namespace {
 
-/// Sends the rows that need a result to the function's process, in one request per batch.
+/// Passes the rows that need a result to the function, in one request per batch.
 class UserKernel final : public HostedKernel {
  public:
-  explicit UserKernel(const UserCall& call) : instance_(call.shared_from_this()) {}
+  explicit UserKernel(const UserCall& call) : instance_(call.shared_from_this()) {
+    if (call.function.native) native_.emplace(call.shared_from_this());
+  }
 
-  void open(const OperatorContext& task) override { instance_.prepare(task); }
+  void open(const OperatorContext& task) override {
+    if (!native_) instance_.prepare(task);
+  }
 
   Vector run(const Operands& in) override {
     Vectors arguments;
@@ -33,11 +38,13 @@ class UserKernel final : public HostedKernel {
 
  private:
   Vector evaluate(const Vectors& arguments, std::size_t size, const OperatorContext* task) {
+    if (native_) return native_->evaluate(arguments, size);
     MessageReader answer = instance_.ask(instance_.request(UserRequest::Evaluate, arguments, size), task);
     return instance_.read_results(answer, size);
   }
 
   UserInstance instance_;
+  std::optional<NativeCall> native_;  // takes the place of the instance
 };
 
 }  // namespace

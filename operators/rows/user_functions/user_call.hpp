@@ -1,4 +1,4 @@
-// A call of a function that is written in Java or Python, with its resolved types. It is immutable, and shared by the expressions and
+// A call of a function that is in Java, Python or C++, with its resolved types. It is immutable, and shared by the expressions and
 // aggregates that make the call. A table function is called like a scalar function that returns an ARRAY of ROWs.
 #pragma once
 
@@ -11,14 +11,16 @@
 namespace weir::rows {
 
 class PythonHost;
+struct NativeFunction;
 
 /// A value type.
 struct UserFunction {
   std::shared_ptr<PythonHost> host;  // shared by all functions that have the same files
-  std::string language;              // "Java" or "Python"
+  std::string language;              // "Java", "Python" or "C++"
   std::string name;                  // in lower case, so that it never equals the name of a built-in function
   std::string implementation;        // the class, or module.function
   std::map<std::string, std::string> job_parameters = {};
+  std::shared_ptr<const NativeFunction> native = {};  // in C++, in place of the host; shared with its library or its job
 
   friend bool operator==(const UserFunction&, const UserFunction&) = default;
 };

@@ -14,9 +14,11 @@
 #include <weir/actors/embedded_change.hpp>
 #include <weir/actors/embedded_views.hpp>
 #include <weir/actors/job_actor.hpp>
+#include <weir/actors/job_listeners.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/scheduler.hpp>
 #include <weir/actors/writer_actor.hpp>
+#include <weir/base/warning_route.hpp>
 
 namespace weir {
 namespace {
@@ -50,13 +52,30 @@ void require_threads(std::uint32_t workers) {
                 "; raise the process and memory limits (ulimit -u, -v) or lower --threads");
 }
 
-caf::actor_system_config make_config(std::uint32_t threads) {
+class JoinWarningRoute final : public caf::thread_hook {
+ public:
+  explicit JoinWarningRoute(const WarningRoute& route) : route_(route) {}
+  void init(caf::actor_system&) override {}
+  void thread_started() override { route_.join(); }
+  void thread_terminates() override {}
+
+ private:
+  const WarningRoute& route_;
+};
+
+std::string reason_for_end(const JobOutcome& outcome) {
+  if (outcome.state == JobOutcome::State::Failed) return "the job has failed: " + outcome.message;
+  return outcome.state == JobOutcome::State::Finished ? "the job has finished" : "the job was stopped";
+}
+
+caf::actor_system_config make_config(std::uint32_t threads, const WarningRoute* warnings) {
   caf::actor_system_config config;
   if (threads == 0) threads = std::max(1U, std::thread::hardware_concurrency());
   require_threads(threads);
   config.set("scheduler.max-threads", static_cast<std::size_t>(threads));
   config.set("scheduler.max-throughput", std::size_t{32});  // messages before another actor gets its turn
   use_run_queue(config);
+  if (warnings != nullptr) config.add_thread_hook<JoinWarningRoute>(*warnings);
   return config;
 }
 
@@ -69,7 +88,9 @@ struct EmbeddedJob::Parts {
         state_backend(options.state),
         uploader(options.uploader),
         publish_after(options.publish_after),
-        config(make_config(options.threads)),
+        listeners(options.warn),
+        warnings(options.is_guest ? std::make_unique<WarningRoute>(options.warn) : nullptr),
+        config(make_config(options.threads, warnings.get())),
         system(config) {}
 
   std::shared_ptr<const Plan> plan;
@@ -82,6 +103,8 @@ struct EmbeddedJob::Parts {
   SystemClock clock;
   std::promise<JobOutcome> ended;
   std::shared_future<JobOutcome> outcome = ended.get_future();
+  JobListeners listeners;
+  std::unique_ptr<WarningRoute> warnings;
   caf::actor_system_config config;
   caf::actor_system system;  // its destructor waits for every actor, so it goes first
   caf::actor writer;
@@ -89,9 +112,10 @@ struct EmbeddedJob::Parts {
 };
 
 EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<CheckpointStore> store) {
-  tune_allocator();
+  if (!options.is_guest) tune_allocator();
   parts_ = std::make_unique<Parts>(std::move(plan), options);
   Parts& parts = *parts_;
+  parts.listeners.start(parts.plan->graph);
   const std::shared_ptr<CheckpointStore> shared_store = std::move(store);  // owned by the writer and the uploader
   if (shared_store) {
     WriterOptions writer{shared_store, parts.plan.get(), options.retained, parts.uploader.get(), options.storage};
@@ -109,6 +133,7 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
   };
   job.ended = [&parts, ended = job.job.ended](JobOutcome outcome) {
     if (ended) ended(outcome);
+    parts.listeners.end(reason_for_end(outcome));
     parts.ended.set_value(std::move(outcome));
   };
   parts.job = parts.system.spawn(job_actor, std::move(job));
@@ -138,11 +163,25 @@ PlannedTasks EmbeddedJob::tasks() const {
   return parts_->tasks;
 }
 
-void EmbeddedJob::stop() { caf::anon_send(parts_->job, message::StopJob{}); }
+void EmbeddedJob::stop() {
+  if (wait_for(Duration(0))) return;  // its listeners may belong to another job by now
+  prepare_listeners_for_stop(tasks().plan->graph, [job = parts_->job] { caf::anon_send(job, message::StopJob{}); });
+}
 
 void EmbeddedJob::take_savepoint(const std::filesystem::path& directory) { caf::anon_send(parts_->job, message::TakeSavepoint{directory}); }
 
+Result<void> EmbeddedJob::write_savepoint(const std::filesystem::path& directory) {
+  const auto done = std::make_shared<std::promise<Result<void>>>();  // owned with the job's actor
+  caf::anon_send(parts_->job, message::TakeSavepoint{directory, [done](const Result<void>& result) { done->set_value(result); }});
+  return done->get_future().get();
+}
+
 void EmbeddedJob::replan(Plan plan, PlanCode code, ReplanNews news, ReplanTerms terms) {
+  try {
+    parts_->listeners.start(plan.graph);
+  } catch (const Failure& refusal) {
+    return news.over(Error{refusal.what()});
+  }
   caf::anon_send(parts_->job, message::Replan{std::make_shared<const Plan>(std::move(plan)), code, std::move(news), std::move(terms)});
 }
 

@@ -50,6 +50,8 @@ struct EmbeddedJobOptions {
 
   std::function<void(const JobOutcome&)> ended = {};  // called on the job actor's thread, before wait_for() has the outcome
   FencingToken fencing_token = {};                    // with an uploader
+  /// The process belongs to a service: its allocator is left alone, and the warnings of operators go to `warn`.
+  bool is_guest = false;
 };
 
 /// Whether a plan was made from the same graph as the one before, so that tasks can stay.
@@ -121,6 +123,8 @@ class EmbeddedJob {
   /// Has a savepoint written to a directory at which nothing is yet, and runs on; what becomes of it is told to inform or warn. One at
   /// a time. Needs a store.
   void take_savepoint(const std::filesystem::path& directory);
+  /// Blocks and returns the result instead. For a job that has ended, it writes the last checkpoint.
+  Result<void> write_savepoint(const std::filesystem::path& directory);
 
   // For the job's admin actor. These return at once; `then` is called on the job actor's thread.
   /// Goes on by another plan. One at a time. Needs a store.

@@ -222,15 +222,12 @@ class Job final : private ChangeEnvironment {
 
   /// Takes a savepoint without stopping the job.
   void on_take_savepoint(const message::TakeSavepoint& take) {
-    if (savepoint_)
-      return options_.job.warn("cannot write a savepoint to " + take.directory.string() + ": another is being written to " +
-                               savepoint_->directory.string());
-    savepoint_ = Savepoint{take.directory};
+    if (savepoint_) return report(take, "another is being written to " + savepoint_->directory.string());
+    if (ended_with_ == 0U) return report(take, "the job has ended without a last checkpoint");
+    savepoint_ = Savepoint{take, ended_with_.value_or(0)};
   }
   void on_savepoint_written(const message::SavepointWritten& written) {
-    savepoint_.reset();
-    if (written.error.empty()) options_.job.inform("savepoint written to " + written.directory.string() + "; the job keeps running");
-    else options_.job.warn("no savepoint was written to " + written.directory.string() + ": " + written.error);
+    if (const auto wanted = std::exchange(savepoint_, std::nullopt)) report(*wanted, written.error);
     if (outcome_) end();
   }
 
@@ -247,17 +244,23 @@ class Job final : private ChangeEnvironment {
   using Cause = ChangeDriver::Cause;
 
   /// A savepoint of the running job.
-  struct Savepoint {
-    std::filesystem::path directory;
+  struct Savepoint : message::TakeSavepoint {
     CheckpointId checkpoint = 0;  // its checkpoint; 0 if not triggered yet
     bool writing = false;
   };
+
+  void report(const message::TakeSavepoint& take, const std::string& error) const {
+    const std::string failure = "no savepoint was written to " + take.directory.string() + ": " + error;
+    if (take.done) take.done(error.empty() ? Result<void>() : Error{failure});
+    else if (error.empty()) options_.job.inform("savepoint written to " + take.directory.string() + "; the job keeps running");
+    else options_.job.warn(failure);
+  }
 
   /// The savepoint is written after the job has committed the output that it covers, so a job restored from it never touches that output.
   void pursue_savepoint() {
     if (!savepoint_ || savepoint_->writing) return;
     if (savepoint_->checkpoint == 0) return supervisor_.checkpoint(steady_now(), Barrier::Mode::Savepoint);
-    if (!supervisor_.has_published(savepoint_->checkpoint)) return;
+    if (!ended_with_ && !supervisor_.has_published(savepoint_->checkpoint)) return;
     savepoint_->writing = true;
     self_->send(options_.writer, message::WriteSavepoint{savepoint_->checkpoint, savepoint_->directory});
   }
@@ -449,6 +452,7 @@ class Job final : private ChangeEnvironment {
     const bool on_probation = fallback_ && steady_now() <= probation_until_ && !quitting_ && !supervisor_.stop_requested();
     if (on_probation && ended.outcome.state == JobOutcome::State::Failed) return roll_back(ended.outcome.message);
     outcome_ = ended.outcome;
+    ended_with_ = ended.outcome.ended_with;
     change_.undo("the job ended first", steady_now());
     end();
   }
@@ -568,6 +572,7 @@ class Job final : private ChangeEnvironment {
   bool quitting_ = false;
   std::optional<Savepoint> savepoint_;
   std::optional<JobOutcome> outcome_;  // set from the job's end until it is reported
+  std::optional<CheckpointId> ended_with_;  // set from the job's end on; 0 without a last checkpoint
   Alarms alarms_;
   std::shared_ptr<const Plan> plan_ = options_.plan;  // after the last change that is done
   std::optional<Manifest> newest_;                    // this run's latest checkpoint, committed or being committed

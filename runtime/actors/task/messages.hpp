@@ -233,6 +233,7 @@ struct SavepointWritten {
 // To the job.
 struct TakeSavepoint {
   std::filesystem::path directory;
+  std::function<void(const Result<void>&)> done = {};  // if empty, the job logs the result
 };
 struct StartJob {};
 struct JobTick {

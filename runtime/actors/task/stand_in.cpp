@@ -42,6 +42,7 @@ std::unique_ptr<StandIn> StandIn::start(caf::actor_system& system) {
   system.inc_detached_threads();  // the system waits for it before it goes
   try {
     std::thread([unit, &system] {
+      system.thread_started();
       unit->run();
       system.dec_detached_threads();
     }).detach();

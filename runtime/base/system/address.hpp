@@ -18,6 +18,7 @@ struct Address {
 
 constexpr std::uint16_t kNodePort = 7070;  // where nodes listen for nodes, unless told otherwise
 constexpr std::uint16_t kHttpPort = 7071;  // and for people
+constexpr std::uint16_t kPostgresPort = 5432;
 
 /// Reads "127.0.0.1:7070", "[::1]:7070", "node-a.example:7070". A port of 0 is refused; the error for what is no address has
 /// examples with `usual_port`.

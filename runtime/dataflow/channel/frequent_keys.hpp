@@ -69,6 +69,8 @@ std::string key_text(const K& key) {
     for (std::size_t i = 0; i < key.size() && text.size() < 100; ++i)
       text.append(i == 0 ? "" : ", ").append(key_text<typename K::value_type>(key[i]));
     return "[" + text + "]";
+  } else if constexpr (detail::Converted<K>) {
+    return key_text(Conversion<K>::encode(key));
   } else {
     return "?";
   }

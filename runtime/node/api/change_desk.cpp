@@ -83,6 +83,8 @@ void ChangeDesk::decide(const admin::Change& asked, const JobSight& job, const A
   const AdminReply<command::ChangeJob> go_on = [this, asked, job, reply](const AdminResult<command::ChangeJob>& whole) {
     if (!whole) reply(whole.error());
     else if (asked.request.dry_run) try_out(*whole, job, reply);
+    else if (const auto given = check_consent(whole->step.details, asked.request.accept.value_or(std::vector<std::string>())); !given)
+      reply(admin::Refusal{given.error()});  // to effects that the host has found
     else if (!host_->defer(*whole, [this, asked, reply] { check(asked, reply); })) host_->accept(*whole, reply);
   };
   if (change->step.is_upgrade()) host_->examine(*change, go_on);

@@ -156,7 +156,9 @@ Result<BundleMark> find_bundle_mark(std::string_view file) {
   if (is_script_bundle(file)) {
     const auto script = script_bundle_of(file);
     if (!script) return script.error();
-    return BundleMark{"", kScriptAbi, script->job};
+    const std::size_t at = script->files.find(magic());  // a library of C++ functions ties the script to its release
+    const auto library = at == std::string::npos ? std::nullopt : parse_mark(std::string_view(script->files).substr(at));
+    return BundleMark{library ? library->version : "", kScriptAbi, script->job};
   }
   if (auto shared = check_shared_object(file); !shared) return shared.error();
   std::optional<BundleMark> found;
@@ -180,10 +182,22 @@ Result<BundleMark> read_bundle_mark(const std::filesystem::path& file) {
   return Error{file.string() + " " + reason, ErrorDetails{.code = kInvalidBundle, .subject = reason}};
 }
 
+ScriptBundle read_owned_bundle(const std::string& file) {
+  std::ostringstream bytes;
+  outside_confinement([&] { return (bytes << std::ifstream(file, std::ios::binary).rdbuf()).good(); });
+  auto bundle = script_bundle_of(bytes.str());
+  if (!bundle || owner_of_bundle(bytes.str()) != (confinement() != nullptr ? confinement()->owner : ""))
+    throw Failure("cannot read the script's bundle " + file);
+  return *std::move(bundle);
+}
+
 BundleMark own_bundle_mark(std::string job) { return {kVersion, std::string(kOwnAbi.text()), std::move(job)}; }
 
+bool is_of_script(const BundleMark& mark) { return mark.abi == kScriptAbi; }
+
 Result<void> check_bundle_mark(const BundleMark& bundle, const BundleMark& own) {
-  if (bundle.abi == kScriptAbi || (continues_release(own.version, bundle.version) && bundle.abi == own.abi)) return {};
+  const bool fits_release = continues_release(own.version, bundle.version);
+  if (is_of_script(bundle) ? bundle.version.empty() || fits_release : fits_release && bundle.abi == own.abi) return {};
   return Error{"bundle " + bundle.job + " was built for " + named(bundle) + ", this node is " + named(own) +
                "; build it against the node's Weir"};
 }
@@ -194,7 +208,7 @@ Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file, const
   if (auto fits = check_bundle_mark(*mark, own_bundle_mark(mark->job)); !fits) return fits.error();
   if (outside_confinement([&] { return owner_of_bundle_file(file); }) != (confinement() != nullptr ? confinement()->owner : ""))
     return Error{"bundle " + mark->job + " and its job have different owners"};
-  if (mark->abi == kScriptAbi) {
+  if (is_of_script(*mark)) {
     if (!scripts) return Error{"bundle " + mark->job + " is a script, which only the weir executable can run"};
     const auto bytes = content(file);
     const auto script = bytes ? script_bundle_of(*bytes) : bytes.error();

@@ -26,6 +26,11 @@ Result<BundleMark> read_bundle_mark(const std::filesystem::path& file);
 
 /// The mark that a bundle for this binary would have.
 BundleMark own_bundle_mark(std::string job);
+/// The mark of a script has a version only if the script has functions in C++.
+bool is_of_script(const BundleMark& mark);
+
+/// Reads a bundle that belongs to the owner of this process, despite its confinement. Only a node may choose the file. Throws Failure.
+ScriptBundle read_owned_bundle(const std::string& file);
 
 /// Fails when the bundle was built for another Weir than `own`, naming both.
 Result<void> check_bundle_mark(const BundleMark& bundle, const BundleMark& own);

@@ -9,6 +9,7 @@
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/graph/chained_readers.hpp>
+#include <weir/graph/job_script.hpp>
 #include <weir/node/script_edits.hpp>
 #include <weir/operators/watermark_maker.hpp>
 #include <weir/record/enum_schema.hpp>
@@ -173,6 +174,7 @@ std::string old_reader_of(const std::string& name, const JobOutline& before, con
 JobOutline outline_of(const Plan& plan) {
   JobOutline outline;
   if (plan.graph.effects) outline.effects = *plan.graph.effects;
+  if (plan.graph.script) outline.script = plan.graph.script->encoded();
   const LookupTables tables = lookup_tables(plan.graph, {});
   for (NodeId id = 0; id < plan.graph.nodes.size(); ++id) {
     const GraphNode& node = plan.graph.nodes[id];
@@ -190,6 +192,12 @@ JobOutline outline_of(const Plan& plan) {
   return outline;
 }
 
+JobOutline outline_after(const Plan& plan, const std::string& earlier_script) {
+  JobOutline outline = outline_of(plan);
+  if (plan.graph.script && !earlier_script.empty()) outline.effects = plan.graph.script->effects_on(earlier_script);
+  return outline;
+}
+
 void with_dry_context(const std::function<void(OperatorContext&)>& work) {
   const TaskNode node{.name = "dry run"};
   DryContext context(node, kDefaultKeyGroups);
@@ -200,6 +208,7 @@ void with_dry_context(const std::function<void(OperatorContext&)>& work) {
 std::string to_json(const JobOutline& outline) {
   nlohmann::json json{{"operators", outline.operators}, {"lookups", outline.lookups}, {"feeds", outline.feeds}};
   if (outline.effects) json["effects"] = *outline.effects;
+  if (!outline.script.empty()) json["script"] = outline.script;
   return json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -210,6 +219,7 @@ Result<JobOutline> outline_from_json(const std::string& json) {
     parsed.at("operators").get_to(outline.operators);
     parsed.at("lookups").get_to(outline.lookups);
     parsed.at("feeds").get_to(outline.feeds);
+    outline.script = parsed.value("script", "");
     if (parsed.contains("effects")) outline.effects = parsed.at("effects").get<PlanEffects>();
     return outline;
   } catch (const nlohmann::json::exception& error) {

@@ -21,10 +21,13 @@ struct JobOutline {
   /// The downstream operators of each operator whose state may buffer records. Sources and event_time store only positions.
   std::map<std::string, std::set<std::string>> feeds;
   std::optional<PlanEffects> effects = {};  // JobGraph::effects
+  std::string script = {};                  // JobScript::encoded()
 };
 
 /// Calls the open() of the job's keyed functions, and propagates their exceptions.
 JobOutline outline_of(const Plan& plan);
+/// The same with the effects of its JobScript on the state of an earlier one, if both exist.
+JobOutline outline_after(const Plan& plan, const std::string& earlier_script);
 
 /// Calls `work` with a context that has no state, input, output or clock.
 void with_dry_context(const std::function<void(OperatorContext&)>& work);

@@ -136,7 +136,6 @@ NodeSetting directory_list(std::string key, std::string help, Member<std::vector
 }
 
 Result<std::optional<Address>> parse_postgres(const std::string& text) {
-  constexpr std::uint16_t kPostgresPort = 5432;
   if (text.empty()) return std::optional<Address>();
   const auto address = parse_address(text, kPostgresPort);
   if (!address) return address.error();

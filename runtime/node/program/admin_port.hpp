@@ -1,5 +1,5 @@
 // The HTTP port on which a standalone program accepts `weir` commands and serves the dashboard. It needs cpp-httplib and OpenSSL, so it is
-// optional: weir_add_job(… ADMIN) links runtime/admin/admin_port.cpp, which defines the function below.
+// optional: weir_add_job(… ADMIN) links runtime/admin/program_server.cpp, which defines the function below.
 #pragma once
 
 #include <memory>
@@ -19,7 +19,7 @@ struct AdminPortMaker {
   /// Throws Failure if a token, certificate or key file is invalid.
   void (*check)(const PortSecrets& secrets);
   /// Throws Failure when it cannot listen at `options.admin`, or without that at `options.dashboard`.
-  std::unique_ptr<AdminPort> (*open)(EmbeddedJob& job, const RunOptions& options);
+  std::unique_ptr<AdminPort> (*open)(EmbeddedJob& job, const RunOptions& options, QueryService* queries);
 };
 
 }  // namespace weir

@@ -13,6 +13,7 @@
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/node/admin_port.hpp>
 #include <weir/node/local_path_option.hpp>
+#include <weir/node/program_sql.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir {
@@ -39,6 +40,7 @@ struct EngineText {
   std::vector<std::string> moved;
   std::optional<std::string> admin;
   std::optional<std::string> dashboard;
+  std::optional<std::string> postgres;
   std::string publish_after;
   std::string deletion_delay;
   std::vector<std::string> storage;
@@ -64,6 +66,7 @@ void add_port_options(CLI::App& app, PortSecrets& secrets, EngineText& text) {
   option("dashboard", text.dashboard, "[[HOST:]PORT]", "serve the dashboard; by default on loopback at port 7071, if that is free");
   if (!has_port) return;
   option("admin", text.admin, "HOST:PORT", "accept `weir` commands at this address, such as 127.0.0.1:7071");
+  if (weir_program_sql != nullptr) option("postgres", text.postgres, "[HOST:]PORT", "serve the materialized views to PostgreSQL clients");
   option("token-file", secrets.token_file, "FILE", "token for the port of --dashboard and --admin; required except on loopback");
   option("tls-certificate", secrets.certificate, "FILE", "TLS certificate for that port; required except on loopback");
   option("tls-key", secrets.key, "FILE", "the certificate's key");
@@ -132,6 +135,11 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
          "discard restored state that the job lacks: OPERATOR or OPERATOR/STATE; may be repeated")
       ->expected(1)
       ->take_all();
+  if (weir_program_sql != nullptr && is_free(app, "accept")) {
+    option("accept", run.accepted, "NAME", "keep the restored state of this operator although the SQL changes its meaning; may be repeated")
+        ->expected(1)
+        ->take_all();
+  }
   directory("savepoint", run.savepoint,
             "write a savepoint when the job stops or finishes; SIGUSR1 writes one to DIR-1, and so on, while it keeps running");
   option("max-failures", run.job.restart.attempts, "N [" + std::to_string(run.job.restart.attempts) + "]",
@@ -192,6 +200,12 @@ void refuse_shared_directories(const RunOptions& run) {
   refuse("--savepoint", run.savepoint, "--from-savepoint", run.from_savepoint);
 }
 
+/// A bare port is on loopback.
+Address port_address(const std::string& option, const std::string& text, std::uint16_t usual_port) {
+  const bool is_port = text.find_first_not_of("0123456789") == std::string::npos;
+  return option_value(option, parse_address(is_port ? "127.0.0.1:" + text : text, usual_port));
+}
+
 Address dashboard_address(const std::string& text, const std::optional<Address>& admin) {
   if (weir_admin_port == nullptr) {
     throw Failure(
@@ -199,8 +213,7 @@ Address dashboard_address(const std::string& text, const std::optional<Address>&
         "'weir node', then 'weir submit'");
   }
   if (text == kAnyAddress) return admin.value_or(Address{"127.0.0.1", 0});
-  const bool is_port = text.find_first_not_of("0123456789") == std::string::npos;
-  Address address = option_value("dashboard", parse_address(is_port ? "127.0.0.1:" + text : text, kHttpPort));
+  Address address = port_address("dashboard", text, kHttpPort);
   if (admin && address != *admin) throw Failure("--admin and --dashboard share one port; pass the address only once, to --admin");
   return address;
 }
@@ -209,13 +222,14 @@ Address dashboard_address(const std::string& text, const std::optional<Address>&
 void check_port(const RunOptions& run) {
   const PortSecrets& secrets = run.secrets;
   const bool has_token = !secrets.token_file.empty();
-  const std::optional<Address>& port = run.admin ? run.admin : run.dashboard;
+  const bool has_port = run.admin || run.dashboard || run.postgres;
   if (!has_token && !(secrets.certificate.empty() && secrets.key.empty() && secrets.ca.empty()))
     throw Failure("--tls-certificate, --tls-key and --tls-ca need --token-file");
-  if (!port && has_token) throw Failure("--token-file needs --dashboard or --admin, whose port the token protects");
-  if (!port) return;
-  if (!is_loopback(*port) && secrets.certificate.empty()) {
-    throw Failure(std::string(run.admin ? "--admin " : "--dashboard ") + to_text(*port) +
+  if (!has_port && has_token) throw Failure("--token-file needs --dashboard or --admin, whose port the token protects");
+  if (!has_port) return;
+  for (const auto& [option, port] : {std::pair("--admin ", run.admin), {"--dashboard ", run.dashboard}, {"--postgres ", run.postgres}}) {
+    if (!port || is_loopback(*port) || !secrets.certificate.empty()) continue;
+    throw Failure(option + to_text(*port) +
                   " can be reached from other machines and needs a token and certificates; pass --token-file, --tls-certificate, --tls-key "
                   "and --tls-ca, or leave the port on loopback and reach it through a tunnel");
   }
@@ -262,10 +276,12 @@ void resolve(RunOptions& run, const EngineText& text) {
     if (text.resume) throw Failure("--resume needs --state-dir, the directory with the checkpoints");
     if (text.start_over) throw Failure("--start-over needs --state-dir, the directory with the checkpoints");
     if (!run.savepoint.empty()) throw Failure("--savepoint needs --state-dir: savepoints are made from checkpoints");
+    if (text.postgres) throw Failure("--postgres needs --state-dir: clients read the views as of a checkpoint");
     if (text.admin) throw Failure("--admin needs --state-dir: tasks hand their state over in checkpoints");
   }
   if (text.admin) run.admin = option_value("admin", parse_address(*text.admin, kHttpPort));
   if (text.dashboard) run.dashboard = dashboard_address(*text.dashboard, run.admin);
+  if (text.postgres) run.postgres = port_address("postgres", *text.postgres, kPostgresPort);
   check_port(run);
   refuse_shared_directories(run);
   if (text.resume && text.start_over) throw Failure("--resume and --start-over cannot be used together");

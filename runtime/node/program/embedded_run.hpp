@@ -39,8 +39,8 @@ struct RunOptions {
   bool is_script = false;             // advice refers to SQL, and savepoints of any job name are accepted
   /// The dashboard's address, which equals `admin` if that is set. Port 0 selects the default port if it is free, or else any.
   std::optional<Address> dashboard = {};
-  /// Creates the SQL service, which the port then owns. Empty if the program has no SQL.
-  std::function<std::shared_ptr<QueryService>(EmbeddedJob& job, const RunOptions& options)> start_queries = {};
+  std::optional<Address> postgres = {};    // where PostgreSQL clients query the job's views
+  std::vector<std::string> accepted = {};  // the operators whose state may continue under an edited JobScript
   PortSecrets secrets = {};
   std::filesystem::path state_scratch = {};  // for state on disk; empty: in `state_dir`
   std::uint64_t memory_bytes = 0;            // that the process may use from then on; 0: no limit

@@ -7,6 +7,7 @@
 #include <weir/node/embedded_run.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
+#include <weir/node/standalone_run.hpp>
 
 namespace weir {
 namespace {
@@ -17,19 +18,6 @@ void explain(const JobDefinition& job, const CommandLine& line) {
   std::cout << "Chains of operators; each task runs one chain. => shows which chain receives the records, and how they are partitioned.\n"
             << plan.to_text();
   for (const auto& [name, value] : options.placeholders()) std::cout << "Assumed, since it was not given: --" << name << ' ' << value << '\n';
-}
-
-/// A program declares its name, so the path of its binary does not matter.
-JobIdentity identity_of_program(const JobGraph& graph, const CommandLine& line) {
-  JobIdentity identity = JobIdentity::of("the program " + graph.name, "", line.job_options);
-  for (const GraphNode& node : graph.nodes) {
-    std::vector<std::string> paths = node.reads;
-    if (node.writes) paths.push_back(node.writes->path);
-    std::error_code ignored;
-    for (const std::string& path : paths)
-      identity.add_dataset(is_remote_url(path) ? path : std::filesystem::absolute(path, ignored).lexically_normal().string());
-  }
-  return identity;
 }
 
 /// Before anything runs, all that can be wrong is how the program was called.
@@ -63,7 +51,7 @@ int run(int argc, char** argv, const JobDefinition& job) {
     const Options options(line.job_options);
     plan = Plan::make(job.build(options), line.run.plan);
     plan.live = options.live_options();
-    line.run.identity = identity_of_program(plan.graph, line);
+    line.run.identity = identity_of_program(plan.graph, line.job_options);
     line.run.checkpoint_dir = job_checkpoint_dir(line.run, plan.graph.name);
   } catch (const MissingOption&) {
     return misused(job, missing_options(described, line.job_options) + "; --help lists the options");

@@ -49,6 +49,7 @@ void check_run_options(const Plan& plan, const RunOptions& options) {
   require_savepoint(plan.graph.name, options);
   require_free_savepoint(options);
   if (options.admin) check_free(*options.admin, "--admin").or_throw();
+  if (options.postgres) check_free(*options.postgres, "--postgres").or_throw();
   if (options.dashboard && options.dashboard->port != 0) check_free(*options.dashboard, "--dashboard").or_throw();
   if (!options.stats.empty()) require_own_file(plan.graph, "stats", options.stats);
   if (!options.checkpoint_dir.empty()) kUploadsFile.require_replaceable(options.state_dir);
@@ -56,6 +57,18 @@ void check_run_options(const Plan& plan, const RunOptions& options) {
     if (::access((scratch / ".").c_str(), W_OK) != 0)
       (void)open_state_disk(scratch, state_memory_bytes(options.job.state)).or_throw();  // fails with the cause
   }
+}
+
+StorageLocation restored_location(const std::string& job, const RunOptions& options) {
+  const StoreOptions opening{.job = job, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes};
+  if (options.start == StartMode::Resume) {
+    const auto local =
+        options.state_dir.empty() ? std::vector<std::uint64_t>() : StateDirectory(options.state_dir, opening).store().checkpoints();
+    if (resumes_from_upload(peek_uploaded(options.checkpoint_dir), local.empty() ? 0 : local.front(), options))
+      return options.checkpoint_dir;
+    if (!local.empty()) return options.state_dir;
+  }
+  return {options.from_savepoint, options.job.storage};
 }
 
 StartPoint find_start_point(const std::string& job, StateDirectory* state, const RunOptions& options) {
@@ -73,7 +86,8 @@ StartPoint find_start_point(const std::string& job, StateDirectory* state, const
   }
   start.downloads = resumes_from_upload(start.uploaded, start.local, options);
   const bool is_upload_final = start.uploaded && start.uploaded->attachments.contains(kFinishedAttachment);
-  start.has_finished = options.savepoint.empty() && (start.downloads ? is_upload_final : state != nullptr && state->finished());
+  start.has_finished =
+      options.savepoint.empty() && !options.job.is_guest && (start.downloads ? is_upload_final : state != nullptr && state->finished());
   return start;
 }
 

@@ -19,4 +19,7 @@ void check_restore(const Plan& plan, const StartPoint& start, StateDirectory* st
 /// All of these and the locks of the output, for a job that runs only after other steps of its script.
 void check_run_ahead(const Plan& plan, const RunOptions& options);
 
+/// The checkpoints or the savepoint that the run will restore. Empty if it starts without state.
+StorageLocation restored_location(const std::string& job, const RunOptions& options);
+
 }  // namespace weir

@@ -28,13 +28,6 @@ void require_savepoint(const std::string& job, const RunOptions& options) {
   throw Failure("the savepoint in " + savepoint.place() + " belongs to job '" + savepoint.job() + "', not to '" + job + "'");
 }
 
-void write_final_savepoint(CheckpointId checkpoint, const std::string& job, const RunOptions& options) {
-  if (checkpoint == 0) throw Failure("no savepoint was written: the job failed while it was stopping; stop it again after --resume");
-  const StoreOptions opening{.job = job, .weir_version = kVersion, .access = StoreAccess::ReadOnly};
-  const auto store = CheckpointStore::open(options.state_dir, opening).or_throw();
-  store_savepoint(*store, store->manifest(checkpoint).or_throw(), {options.savepoint, options.job.storage}).or_throw();
-}
-
 std::filesystem::path next_live_savepoint(const RunOptions& options) {
   std::string stem = options.savepoint.empty() ? options.live_savepoints : options.savepoint.string();
   if (stem.empty()) throw Failure("--savepoint is not set");

@@ -9,8 +9,6 @@ namespace weir {
 void require_free_savepoint(const RunOptions& options);
 /// Checks --from-savepoint before a state directory is created. A savepoint that a resumed job does not need may be gone.
 void require_savepoint(const std::string& job, const RunOptions& options);
-/// Exports the checkpoint with which the job has ended.
-void write_final_savepoint(CheckpointId checkpoint, const std::string& job, const RunOptions& options);
 /// A free place for a savepoint of the running job: DIR-1, DIR-2, and so on.
 std::filesystem::path next_live_savepoint(const RunOptions& options);
 

@@ -11,6 +11,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/bundle.hpp>
 #include <weir/node/entry_handlers.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_access.hpp>
@@ -24,9 +25,6 @@
 
 namespace weir {
 namespace {
-
-/// A script runs on any Weir, so its mark names none.
-bool is_of_script(const BundleMark& mark) { return mark.version.empty(); }
 
 /// Checks the script's effects on saved state. An unreadable savepoint is reported later, when the job starts.
 Result<void> check_saved_state(const api::SubmitRequest& request, const JobOutline& now) {
@@ -196,13 +194,15 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
   auto job = bundles_.check(*file, request);
   if (!job) return job.error();
   request.writes = std::move(job->writes);
-  if (request.from_savepoint && is_of_script(*mark) && options_.outline) {
-    if (const auto joins = stored_joins_for({request, file}, saved_operators(*request.from_savepoint)))
+  if (!request.from_savepoint || !options_.outline) return request;
+  const bool is_script = is_of_script(*mark);
+  if (const std::string saved = saved_script(*request.from_savepoint); is_script || !saved.empty()) {
+    if (const auto joins = is_script ? stored_joins_for({request, file}, saved_operators(*request.from_savepoint)) : std::nullopt)
       request.options[kStoredJoinsOption] = *joins;
-    const auto now = outline_for_restore(request, *file);
+    const auto now = outline_for_restore(request, *file, saved);
     if (!now) return now.error();
     if (const auto fits = check_saved_state(request, *now); !fits) return fits.error();
-    if (const auto marks = now->effects ? incomplete_option(request, now->effects->incomplete) : std::nullopt)
+    if (const auto marks = is_script && now->effects ? incomplete_option(request, now->effects->incomplete) : std::nullopt)
       request.options[backfill::kSinksOption] = *marks;
   }
   return request;
@@ -210,8 +210,9 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
 
 /// The process that plans the scripts may be confined, so the stored one reaches it as a bundle of the job's owner. No job uses that
 /// bundle, and the node therefore removes it after a while.
-Result<JobOutline> JobRoutes::outline_for_restore(const api::SubmitRequest& job, const std::filesystem::path& file) const {
-  const ScriptBundle saved{.job = "savepoint", .file = "", .time_zone = "UTC", .text = saved_script(*job.from_savepoint)};
+Result<JobOutline> JobRoutes::outline_for_restore(const api::SubmitRequest& job, const std::filesystem::path& file,
+                                                  const std::string& script) const {
+  const ScriptBundle saved{.job = "savepoint", .file = "", .time_zone = "UTC", .text = script};
   if (saved.text.empty()) return bundles_.outline(file, job);
   const auto id = options_.bundles->put(owned_bundle(to_bytes(saved), owner_of_bundle_file(file)).or_throw());
   if (!id) return Error{id.error().message};
@@ -271,8 +272,9 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     const auto old_mark = is_script ? bundles_.mark(*before.file) : mark;
     if (is_script && old_mark && is_of_script(*old_mark))
       filling->take_report(outline({before.job, before.file, filling->dry_run(before.job, now.job, *now.file)}), *request);
-    auto edited = outline(now);
-    if (edited) edited->effects = filling->report();
+    const bool has_job_script = old && now.file && !old->script.empty();
+    auto edited = has_job_script ? outline_for_restore(now.job, *now.file, old->script) : outline(now);
+    if (edited && !has_job_script) edited->effects = filling->report();
     const api::StateEffects plain = outlined_effects(old, edited, filling->dropped_state(*request));
     filling->prefer_plain_upgrade(*request, plain);
     if (auto answered = change_with_backfill(call, *request, *filling)) return *answered;

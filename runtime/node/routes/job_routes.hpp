@@ -39,7 +39,7 @@ class JobRoutes {
   std::optional<HttpAnswer> change_with_backfill(const HttpCall& call, const api::ChangeRequest& plain, BackfillRequest& filling);
   Result<JobOutline> outline(const Version& version) const;
   /// Returns the outline of a script, with its effects on the state in the job's savepoint.
-  Result<JobOutline> outline_for_restore(const api::SubmitRequest& job, const std::filesystem::path& file) const;
+  Result<JobOutline> outline_for_restore(const api::SubmitRequest& job, const std::filesystem::path& file, const std::string& script) const;
 
   const HttpRoutesOptions& options_;
   ClusterCalls& cluster_;

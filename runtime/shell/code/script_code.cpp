@@ -8,10 +8,12 @@
 
 #include <weir/base/confinement.hpp>
 #include <weir/base/sql_states.hpp>
+#include <weir/base/text.hpp>
 #include <weir/encoding/percent.hpp>
 #include <weir/node/sha256.hpp>
 #include <weir/rows/user_channel.hpp>
 #include <weir/shell/java_host.hpp>
+#include <weir/shell/native_library.hpp>
 #include <weir/shell/python_process.hpp>
 
 namespace weir::shell {
@@ -59,6 +61,12 @@ std::string read_code_tree(const std::filesystem::path& root, std::size_t room_b
   return tree.bytes();
 }
 
+void require_role_for_code() {
+  if (confinement() != nullptr)
+    throw PermanentFailure("permission denied: a function that is not written in SQL requires the role admin",
+                           sqlstate::kInsufficientPrivilege);
+}
+
 std::string code_digest(std::string_view bytes) {
   Sha256 digest;
   digest.add(bytes);
@@ -77,9 +85,7 @@ ScriptCode::ScriptCode(const std::string& archive, const std::string& signatures
 }
 
 std::shared_ptr<rows::PythonHost> ScriptCode::host(const sql::CodeEnvironment& environment) {
-  if (confinement() != nullptr)
-    throw PermanentFailure("permission denied: a function that is not written in SQL requires the role admin",
-                           sqlstate::kInsufficientPrivilege);
+  require_role_for_code();
   const std::scoped_lock lock(mutex_);
   std::shared_ptr<rows::PythonHost>& host = hosts_[environment];
   if (host) return host;
@@ -101,6 +107,24 @@ sql::FunctionProperties ScriptCode::properties(const rows::UserFunction& functio
   sql::FunctionProperties answer = ask();
   signatures_->store(question, answer);
   return answer;
+}
+
+std::shared_ptr<const rows::NativeFunction> ScriptCode::native(const std::vector<std::string>& libraries, const std::string& name) {
+  require_role_for_code();
+  if (libraries.empty() && registered_.contains(name)) return registered_.at(name);
+  if (libraries.empty())
+    throw PermanentFailure("the C++ function '" + name + "' needs its library; add USING ARTIFACT 'path' to its definition");
+  std::vector<std::string> defined;
+  for (const std::string& path : libraries) {
+    for (rows::MessageReader tree(read(path)); !tree.at_end();) {
+      tree.take();
+      for (const auto& [its_name, function] : load_native_library(path, tree.take())) {
+        if (its_name == name) return function;
+        defined.push_back(its_name);
+      }
+    }
+  }
+  throw PermanentFailure(joined(libraries, ", ") + " has no function '" + name + "'; it has: " + joined(defined, ", "));
 }
 
 std::string ScriptCode::setup_of(const sql::CodeEnvironment& environment) {

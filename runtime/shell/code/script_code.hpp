@@ -14,6 +14,7 @@
 #include <string>
 
 #include <weir/graph/stored_code.hpp>
+#include <weir/rows/native_function.hpp>
 #include <weir/shell/signature_cache.hpp>
 #include <weir/sql/user_code.hpp>
 
@@ -28,11 +29,14 @@ class ScriptCode final : public sql::UserCode {
   ScriptCode() = default;
   /// Also reads the code of stored functions.
   explicit ScriptCode(ReadStoredCode stored) : stored_(std::move(stored)) {}
+  /// Also has the functions that a C++ job has registered.
+  explicit ScriptCode(rows::NativeFunctions registered) : registered_(std::move(registered)) {}
   /// Has only the files of the archive. `signatures` is the directory of a SignatureCache, or empty.
   ScriptCode(const std::string& archive, const std::string& signatures);
 
   std::shared_ptr<rows::PythonHost> host(const sql::CodeEnvironment& environment) override;
   sql::FunctionProperties properties(const rows::UserFunction& function, const rows::MessageWriter& request) override;
+  std::shared_ptr<const rows::NativeFunction> native(const std::vector<std::string>& libraries, const std::string& name) override;
   /// Returns the tree of a file or a directory, and adds it to the archive.
   const std::string& read(const std::string& path);
   /// Empty if no host was needed.
@@ -43,6 +47,7 @@ class ScriptCode final : public sql::UserCode {
 
   mutable std::recursive_mutex mutex_;
   ReadStoredCode stored_;
+  rows::NativeFunctions registered_;
   bool reads_files_ = true;
   std::size_t bytes_ = 0;
   std::map<std::string, std::string> trees_;

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <weir/base/installation.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir::shell {
@@ -36,9 +37,9 @@ void limit_child_memory() {
 
 }  // namespace
 
-/// /proc/self/exe is the running binary, even after an update has replaced the file.
 LimitedProcess::LimitedProcess(std::string_view word) {
   const auto refuse = [](int error) { throw Failure("cannot start a process for the query: " + std::string(std::strerror(error))); };
+  const std::filesystem::path command = weir_command_path();
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()) != 0) refuse(errno);
   socket_ = Descriptor(ends[0]);
@@ -50,7 +51,7 @@ LimitedProcess::LimitedProcess(std::string_view word) {
   std::string program = "weir";
   std::string argument(word);
   const std::array<char*, 3> words{program.data(), argument.data(), nullptr};
-  const int error = ::posix_spawn(&process_, "/proc/self/exe", &actions, nullptr, words.data(), environ);
+  const int error = ::posix_spawn(&process_, command.c_str(), &actions, nullptr, words.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   if (error != 0) refuse(error);
 }

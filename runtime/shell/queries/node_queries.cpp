@@ -1,6 +1,7 @@
 // The QueryService of a node, and of a standalone job.
 #include <utility>
 
+#include <weir/node/embedded_run.hpp>
 #include <weir/shell/child_server.hpp>
 #include <weir/shell/node_catalog.hpp>
 #include <weir/shell/postgres_server.hpp>
@@ -24,6 +25,16 @@ api::QueryResult api_result(QueryRows found) {
   return result;
 }
 
+class NoCatalog final : public CatalogStatements {
+ public:
+  bool handles(std::string_view /*statement*/) const override { return false; }
+  bool returns_rows(std::string_view /*statement*/) const override { return false; }
+  Result<CatalogAnswer, CatalogError> execute(const std::string& /*statement*/, const CatalogSession& /*session*/) override {
+    return CatalogError{{"a standalone job has no catalog; define its views in its own code"}, "0A000"};
+  }
+  bool is_founded_since_0_18() override { return true; }
+};
+
 class NodeQueries final : public QueryService {
  public:
   NodeQueries(const NodeOptions& options, NodeAccess node, ViewAccess views) : runner_(std::move(views), node.routes.entries) {
@@ -31,7 +42,17 @@ class NodeQueries final : public QueryService {
     children_.emplace(std::move(node.children), node.routes, runner_.views());
     if (options.postgres) postgres_.emplace(options, node.routes.token, runner_, *catalog_);
   }
-  NodeQueries(AskTasks ask, sql::Reading default_reading) : runner_(ViewAccess{std::move(ask)}), default_reading_(default_reading) {}
+  NodeQueries(EmbeddedJob& job, const RunOptions& run)
+      : runner_(ViewAccess{[&job](const wire::ViewQuestion& wanted) { return job.ask_views(wanted); }}),
+        default_reading_(run.state_dir.empty() ? sql::Reading::Live : sql::Reading::Checkpoint) {
+    if (!run.postgres) return;
+    NodeOptions options;
+    options.postgres = run.postgres;
+    options.tls = {run.secrets.certificate, run.secrets.key, run.secrets.ca};
+    const std::filesystem::path& token = run.secrets.token_file;
+    postgres_.emplace(options, token.empty() ? AccessToken() : AccessToken::from_file(token, run.job.warn).or_throw(), runner_,
+                      no_catalog_);
+  }
 
   ScriptService* scripts() override { return &scripts_; }
   CatalogService* catalog() override { return catalog_ ? &*catalog_ : nullptr; }
@@ -71,6 +92,7 @@ class NodeQueries final : public QueryService {
   sql::Reading default_reading_ = sql::Reading::Checkpoint;
   ScriptServer scripts_;
   std::optional<NodeCatalog> catalog_;
+  NoCatalog no_catalog_;
   std::optional<ChildServer> children_;
   std::counting_semaphore<kMostHttpQueries> http_permits_{kMostHttpQueries};
   std::counting_semaphore<kMostHttpSubscriptions> subscription_permits_{kMostHttpSubscriptions};
@@ -83,8 +105,8 @@ std::unique_ptr<QueryService> start_queries(const NodeOptions& options, NodeAcce
   return std::make_unique<NodeQueries>(options, std::move(node), std::move(views));
 }
 
-std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading) {
-  return std::make_unique<NodeQueries>(std::move(ask), default_reading);
+std::shared_ptr<QueryService> start_run_queries(EmbeddedJob& job, const RunOptions& options) {
+  return std::make_shared<NodeQueries>(job, options);
 }
 
 }  // namespace weir::shell

@@ -14,8 +14,10 @@
 #include <weir/sql/view_query.hpp>
 
 namespace weir {
+class EmbeddedJob;
 class EntryStore;
-}
+struct RunOptions;
+}  // namespace weir
 
 namespace weir::shell {
 
@@ -76,7 +78,7 @@ class QueryRunner {
 /// Has the signature of StartQueries.
 std::unique_ptr<QueryService> start_queries(const NodeOptions& options, NodeAccess node, ViewAccess views);
 
-/// Serves queries for the single job of `weir sql`. `default_reading` is the default read mode, which is live if the job takes no checkpoints.
-std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading default_reading);
+/// Serves queries for a standalone job. They read live state by default if it takes no checkpoints. Throws Failure.
+std::shared_ptr<QueryService> start_run_queries(EmbeddedJob& job, const RunOptions& options);
 
 }  // namespace weir::shell

@@ -97,7 +97,7 @@ bool is_source_watermark(const syntax::Expr& value) { return value.is_call("SOUR
 
 /// SOURCE_WATERMARK() is bound as the watermark of ascending times. If they are not known to ascend, only the end of the input is certain.
 void check_source_watermark(ScannedTable& table, const Location& location) {
-  if (ascends(table.watermark->time, table)) return;
+  if (table.reading.is_stream || ascends(table.watermark->time, table)) return;
   if (!table.reading.bounded) {
     throw SqlError(location, "the connector '" + table.table.connected.connector() +
                                  "' generates no watermarks; replace SOURCE_WATERMARK() by an expression such as " + table.watermark->name +

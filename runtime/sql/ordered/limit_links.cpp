@@ -38,7 +38,7 @@ LimitSet enclosing_limits(const Relation& scan, const LimitSet& limits, const Re
 /// The source of a database's changes may serve other tables too. A materialized view can be queried only while its job runs, so such a job
 /// stops a source only to save its messages.
 bool may_stop_at_limit(const rows::SourceProperties& reading, const Relations& sinks) {
-  if (reading.bounded || !reading.shared_source.empty()) return false;
+  if (reading.bounded || reading.is_stream || !reading.shared_source.empty()) return false;
   const auto is_view = [](const RelationPtr& sink) { return static_cast<const Sink&>(*sink).table().is_view; };
   return !reading.consumes.empty() || std::ranges::none_of(sinks, is_view);
 }

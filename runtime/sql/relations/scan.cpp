@@ -419,7 +419,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   ScannedStream read{{}, paths_to_read()};
   read.stream = add_source(builder, read.numbers, holds_watermark);
   const ColumnList needed = columns_with_keys();
-  if (table().watermark && spec_.timed) read = add_event_time(builder, spec_, std::move(read), needed);
+  if (table().watermark && spec_.timed && !table().reading.is_stream) read = add_event_time(builder, spec_, std::move(read), needed);
   if (holds_watermark) {
     GraphNode node;
     node.name = connected.spec().name + "/hold watermark";

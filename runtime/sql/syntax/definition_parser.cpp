@@ -118,7 +118,7 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
     cursor.expect("AS");
     statement.argument = cursor.text("a class");
     if (cursor.accept("LANGUAGE"))
-      statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON"})), statement.argument.location};
+      statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON", "CPP"})), statement.argument.location};
     for (bool more = cursor.skip("USING"); more; more = cursor.accept(",")) {
       cursor.one_of({"JAR", "ARTIFACT"});
       statement.columns.push_back(cursor.text("a path"));

@@ -31,7 +31,7 @@ std::string create_text(const Statement& s) {
     std::string files;
     for (const Name& file : s.columns)
       files.append(files.empty() ? " USING " : ", ")
-          .append(s.language.text == "PYTHON" ? "ARTIFACT " : "JAR ")
+          .append(s.language.text == "PYTHON" || s.language.text == "CPP" ? "ARTIFACT " : "JAR ")
           .append(quoted_text(file.text));
     return text + " AS " + quoted_text(s.argument.text) + (s.language.text.empty() ? "" : " LANGUAGE " + s.language.text) + files +
            clause_of(" WITH (", s.table.options, ")");

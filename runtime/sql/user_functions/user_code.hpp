@@ -9,6 +9,7 @@
 namespace weir::rows {
 class MessageWriter;
 class PythonHost;
+struct NativeFunction;
 struct UserFunction;
 }  // namespace weir::rows
 
@@ -37,6 +38,8 @@ class UserCode {
   virtual std::shared_ptr<rows::PythonHost> host(const CodeEnvironment& environment) = 0;
   /// Answers a Describe or Bind request (rows/user_channel.hpp) for a function on one of these hosts. Thread-safe. Throws Failure.
   virtual FunctionProperties properties(const rows::UserFunction& function, const rows::MessageWriter& request) = 0;
+  /// Returns a C++ function of these libraries, or without any, one that the job has registered. Thread-safe. Throws Failure.
+  virtual std::shared_ptr<const rows::NativeFunction> native(const std::vector<std::string>& libraries, const std::string& name) = 0;
 };
 
 }  // namespace weir::sql

@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include <weir/base/hash.hpp>
+#include <weir/rows/native_call.hpp>
 #include <weir/rows/user_channel.hpp>
 #include <weir/sql/code_settings.hpp>
 #include <weir/sql/parser.hpp>
@@ -66,14 +67,22 @@ void UserFunctions::add_jar(const std::string& path) {
 UserFunctions::Loaded& UserFunctions::load(const CatalogEntry& entry) {
   const rows::PythonConnector* const job = pickling_job_of(entry, connectors_);
   if (job == nullptr && !code_) throw PermanentFailure("this program cannot call functions in Java or Python");
-  const CodeEnvironment environment = environment_of(entry, settings_, jars_);
-  rows::UserFunction function{job != nullptr ? job->functions() : code_->host(environment), environment.language, entry.name.text,
-                              entry.foreign_class.text, job_parameters_of(settings_)};
+  rows::UserFunction function{nullptr, "C++", entry.name.text, entry.foreign_class.text};
+  if (job == nullptr && entry.language == "CPP") {
+    function.native = code_->native(entry.files, function.implementation);
+  } else {
+    const CodeEnvironment environment = environment_of(entry, settings_, jars_);
+    function.host = job != nullptr ? job->functions() : code_->host(environment);
+    function.language = environment.language;
+    function.job_parameters = job_parameters_of(settings_);
+  }
   std::ranges::transform(function.name, function.name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   std::vector<Loaded>& variants = loaded_[function.name];
   if (const auto known = std::ranges::find(variants, function, &Loaded::function); known != variants.end()) return *known;
   Loaded loaded{function, variants.size()};
-  if (job == nullptr) {
+  if (function.native) {
+    loaded.description["kind"] = std::array{"scalar", "table", "aggregate"}.at(static_cast<std::size_t>(function.native->kind));
+  } else if (job == nullptr) {
     loaded.description = code_->properties(function, rows::user_request(rows::UserRequest::Describe));
   } else {
     for (const auto& [key, value] : entry.table.options) loaded.description[key.text] = value.text;
@@ -93,6 +102,8 @@ std::shared_ptr<const rows::UserCall> UserFunctions::bind(const CatalogEntry& en
   const std::string encoded = rows::encode_arguments(arguments);
   std::shared_ptr<const rows::UserCall>& call = loaded.calls[settings_.time_zone + " " + encoded];
   if (call) return call;
+  if (loaded.function.native)
+    return call = std::make_shared<rows::UserCall>(loaded.function, loaded.variant, rows::native_signature(loaded.function, arguments));
   Properties properties = loaded.description;
   if (pickling_job_of(entry, connectors_) == nullptr) {
     rows::MessageWriter request = rows::user_request(rows::UserRequest::Bind);

@@ -50,7 +50,7 @@ TEST_CASE("the mark that WEIR_JOB leaves is found among other bytes") {
 
 TEST_CASE("the mark's abi names what code and node must have in common") {
   const std::string abi = own_bundle_mark("").abi;
-  CHECK(abi.find("64-bit, c++abi ") != std::string::npos);
+  CHECK(abi.find("64-bit, libstdc++ ") != std::string::npos);
   CHECK(abi.find(", c++20") != std::string::npos);
   CHECK(abi.find(", layout ") != std::string::npos);
 }

@@ -47,6 +47,19 @@ Texts sorted(Texts texts) {
   return texts;
 }
 
+TEST_CASE("the entries and timers of a function are counted over all tasks") {
+  Sums sums(3);
+  for (const char* key : {"a", "b", "c"}) sums.orders.push({key, 1}, EventTime{0});
+  sums.orders.push({"a", 1}, EventTime{5});
+  CHECK(sums.job.counts("sum") == Harness::Counts{3, 4, 3});
+  sums.job.advance_watermark(EventTime{20});
+  CHECK(sums.job.counts("sum") == Harness::Counts{3, 0, 3});
+  sums.job.advance_clock(2min);
+  sums.job.end();
+  CHECK(sums.job.counts("sum") == Harness::Counts{});
+  CHECK_THROWS_WITH(sums.job.counts("none"), "the pipeline has no operator 'none'");
+}
+
 TEST_CASE("timers fire when the test moves event time and the clock, and not before") {
   Sums test;
   test.orders.push({"a", 1}, {5});

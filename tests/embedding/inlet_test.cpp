@@ -1,0 +1,164 @@
+// A service that pushes records and receives results, through failures, changes and new starts.
+#include <fstream>
+#include <future>
+#include <random>
+#include <sstream>
+
+#include <doctest/doctest.h>
+#include <spdlog/logger.h>
+#include <spdlog/sinks/ostream_sink.h>
+
+#include <weir/base/operator_warning.hpp>
+
+#include "counting_job.hpp"
+#include "support/effort.hpp"
+#include "support/temporary_directory.hpp"
+
+using namespace weir;
+using namespace weir::testing;
+
+TEST_CASE("records from several threads count once through exceptions, rescales and upgrades") {
+  for (std::uint64_t seed = 1; seed <= effort(3, 40); ++seed) {
+    CAPTURE(seed);
+    std::mt19937_64 random(seed);
+    std::atomic<std::uint64_t> calls = 0;
+    CountingJob counting{Inlet<std::int64_t>({.capacity_records = 1 + random() % 500, .replay_bytes = 1000 + random() % 10'000})};
+    counting.on_record = [&calls, first = 1 + random() % 1000](std::int64_t) {
+      if (const auto call = ++calls; call == first || call == 3 * first) throw std::runtime_error("failure " + std::to_string(call));
+    };
+    const auto job = counting.start({.parallelism = 2, .on_warning = [](const std::string&) {}, .arguments = {"--restart-delay=1ms"}});
+    std::vector<std::jthread> producers(3);
+    for (std::jthread& producer : producers) {
+      producer = std::jthread([&](const std::stop_token& stop) {
+        for (std::int64_t n = 0; n < 2000 || !stop.stop_requested(); ++n) counting.inlet.push(n);
+      });
+    }
+    for (int change = 0; change < 3; ++change) {
+      job->change({.parallelism = 3 + 2 * change + random() % 2});
+      job->upgrade(counting.code(), {});
+    }
+    producers.clear();
+    job->stop();
+    CHECK(counting.inlet.durable() == counting.inlet.position());
+    CHECK(counting.total() == counting.inlet.position());
+    CHECK(counting.results == counting.inlet.position());
+  }
+}
+
+TEST_CASE("the metrics of a job that has restarted can be read") {
+  CountingJob counting;
+  counting.on_record = [calls = 0](std::int64_t) mutable {
+    if (++calls <= 2) throw std::runtime_error("not ready");
+  };
+  const auto job = counting.start({.parallelism = 4, .on_warning = [](const std::string&) {}, .arguments = {"--restart-delay=1ms"}});
+  counting.inlet.await_durable(counting.inlet.push(1));
+  CHECK(job->info().restarts == 2);
+}
+
+TEST_CASE("a blocked job refuses pushes at the inlet's capacity") {
+  std::promise<void> entered;
+  std::promise<void> released;
+  CountingJob counting{Inlet<std::int64_t>({.capacity_records = 5})};
+  counting.on_record = [&](std::int64_t number) {
+    if (number != 0) return;
+    entered.set_value();
+    released.get_future().wait();
+  };
+  CHECK(!counting.inlet.try_push(0));
+  const auto job = counting.start();
+  CHECK(counting.inlet.push(0) == 1);
+  entered.get_future().wait();
+  for (std::uint64_t number = 2; number <= 6; ++number) CHECK(counting.inlet.try_push(1) == number);
+  CHECK(!counting.inlet.try_push(1));
+  released.set_value();
+  CHECK(counting.inlet.push(1) == 7);
+  counting.inlet.close();
+  job->wait();
+  CHECK(counting.total() == 7);
+  CHECK(counting.inlet.durable() == 7);
+  CHECK_THROWS_WITH(counting.inlet.push(1), "cannot push: the job has finished");
+}
+
+TEST_CASE("a failed job releases its producers, and the next job gets the records that were not durable") {
+  const TemporaryDirectory state;
+  const LocalJob options{.state_dir = state.path(), .on_warning = [](const std::string&) {}, .arguments = {"--max-failures=1"}};
+  CountingJob counting;
+  counting.on_record = [](std::int64_t number) {
+    if (number < 0) throw std::runtime_error("negative");
+  };
+  auto job = counting.start(options);
+  counting.inlet.await_durable(counting.inlet.push_all(numbers_up_to(100)));
+  CHECK_THROWS_WITH(counting.start(), doctest::Contains("only one source"));
+  CHECK_THROWS_WITH(counting.inlet.await_durable(counting.inlet.push(-1)), doctest::Contains("negative"));
+  CHECK_THROWS_WITH(counting.inlet.push(1), doctest::Contains("negative"));
+  job.reset();
+  counting.on_record = [](std::int64_t) {};
+  counting.start(options).reset();
+  CHECK(counting.total() == 101);
+}
+
+TEST_CASE("a paused inlet does not delay a stop, and its records are reported") {
+  CountingJob counting;
+  std::string warning;
+  const auto job = counting.start({.on_warning = [&](const std::string& text) { warning = text; }});
+  counting.inlet.await_durable(counting.inlet.push(1));
+  job->change({.pause = {"numbers"}});
+  job->savepoint(TemporaryDirectory() / "paused");  // its barrier follows the pause
+  counting.inlet.push(2);
+  job->stop();
+  CHECK(warning.starts_with("numbers: the records 2 to 2 are not durable"));
+}
+
+TEST_CASE("savepoints, uploads and state on disk continue the numbering and the counts") {
+  const TemporaryDirectory folder;
+  const std::string uploads = "--checkpoint-dir=file://" + (folder / "uploads").string();
+  std::promise<std::uint64_t> first_durable;
+  std::once_flag once;
+  CountingJob first{
+      Inlet<std::int64_t>({.on_durable = [&](std::uint64_t n) { std::call_once(once, [&] { first_durable.set_value(n); }); }})};
+  auto job = first.start({.checkpoint_interval = 1h, .arguments = {uploads, "--state=disk", "--savepoint", folder / "final"}});
+  first.inlet.push(1);
+  CHECK(first_durable.get_future().get() == 1);
+  first.inlet.await_durable(first.inlet.push_all(numbers_up_to(99)));
+  job->savepoint(folder / "live");
+  CHECK_THROWS_AS(job->savepoint(folder / "live"), Failure);
+  first.inlet.push_all(numbers_up_to(100));
+  job->stop();
+  CHECK(job->info().records_read == 200);
+  job->savepoint(folder / "afterwards");
+  job.reset();
+  const std::string from = "--from-savepoint=" + folder.path().string();
+  for (const auto& [argument, position] :
+       {std::pair(from + "/live", 100), {from + "/final", 200}, {from + "/afterwards", 200}, {uploads, 200}}) {
+    CountingJob next;
+    const auto restored = next.start({.parallelism = 3, .arguments = {argument}});
+    CHECK(next.inlet.position() == position);
+    next.inlet.push_all(numbers_up_to(10));
+    restored->stop();
+    CHECK(next.total() == position + 10);
+  }
+  CHECK_THROWS_WITH(first.start({.arguments = {"--stat=disk"}}), doctest::Contains("did you mean"));
+}
+
+TEST_CASE("each job logs to its own logger, and leaves the signals alone") {
+  const auto handlers = [] {
+    std::ifstream status("/proc/self/status");
+    std::string found;
+    for (std::string line; std::getline(status, line);) found += line.starts_with("SigIgn") || line.starts_with("SigCgt") ? line : "";
+    return found;
+  };
+  std::thread([] {}).join();  // the C library installs a handler with the first thread
+  const std::string before = handlers();
+  std::array<std::ostringstream, 2> logs;
+  std::array<CountingJob, 2> counting;
+  std::array<std::unique_ptr<Admin>, 2> jobs;
+  for (std::size_t i = 0; i < 2; ++i) {
+    counting[i].on_record = [](std::int64_t number) { warn("check", "saw " + std::to_string(number)); };
+    jobs[i] =
+        counting[i].start({.logger = std::make_shared<spdlog::logger>("host", std::make_shared<spdlog::sinks::ostream_sink_mt>(logs[i]))});
+  }
+  for (const int i : {0, 1}) counting.at(i).inlet.await_durable(counting.at(i).inlet.push(i));
+  CHECK(handlers() == before);
+  jobs = {};
+  for (const int i : {0, 1}) CHECK(logs.at(i).str().ends_with("[warning] counting: check: saw " + std::to_string(i) + "\n"));
+}
