@@ -73,6 +73,7 @@ weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
   CLUSTER access api bundle daemon http routes CLUSTER_ON actors_cluster operators)
 weir_embed_page(weir_node_cluster runtime/dashboard)
+target_link_libraries(weir_node_cluster PRIVATE $<TARGET_NAME_IF_EXISTS:Httplib::httplib>)  # GNU ld needs it after this archive
 weir_add_layer(operators operators ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(instantiations operators/instantiations ON operators)
 # Only client_stream.cpp calls OpenSSL, for connectors that need it anyway. An installed Weir does without it where it is missing.

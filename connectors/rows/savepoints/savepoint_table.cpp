@@ -1,4 +1,6 @@
 // The connector 'savepoint'. Each split is a range of key groups, whose entries are joined by key in memory. Its position counts keys.
+#include <ranges>
+
 #include <weir/base/confinement.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
@@ -24,6 +26,10 @@ struct SavedTable {
     const std::string name = table.options.required("operator.uid");
     const auto found = std::ranges::find(savepoint.manifest.operators, name, &OperatorParts::name);
     if (found != savepoint.manifest.operators.end()) return *found;
+    // The planner extends the name of a Python function with its input and key.
+    auto extended =
+        savepoint.manifest.operators | std::views::filter([&](const OperatorParts& one) { return one.name.starts_with(name + "/"); });
+    if (std::ranges::distance(extended) == 1) return extended.front();
     throw PermanentFailure(savepoint.reader.place() + " has no operator '" + name + "'; 'weir state' lists its operators");
   }
 
