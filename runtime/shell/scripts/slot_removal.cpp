@@ -4,6 +4,7 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/graph/run_cleanup.hpp>
+#include <weir/node/bundle.hpp>
 #include <weir/shell/backfill_job.hpp>
 #include <weir/shell/sql_support.hpp>
 
