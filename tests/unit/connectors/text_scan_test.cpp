@@ -15,6 +15,7 @@ TEST_CASE("times are read quickly as they are read with care") {
     std::string text = random() % 2 == 0 ? "2024-02-29T23:59:60.250Z" : "1969-12-31 00:00:00";
     for (auto changes = random() % 3; changes > 0; --changes)
       text[random() % text.size()] = random() % 2 == 0 ? digits[random() % digits.size()] : marks[random() % marks.size()];
+    if (text.size() > 20) text.erase(20, random() % 5);
     CAPTURE(text);
     REQUIRE(read_event_time(text) == parse_event_time(text));
   }
