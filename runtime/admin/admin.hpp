@@ -37,7 +37,7 @@ struct LocalJob {
   /// Receives the job's warnings, such as the cause of a restart, and its final failure. By default they go to standard error. It is called
   /// on the job's threads, and must neither block nor call the Admin.
   std::function<void(const std::string&)> on_warning = {};
-  Duration stop_timeout{30'000};  // how long the destructor waits for the last checkpoint; 0: it takes none
+  Duration stop_timeout{30'000};                // how long the destructor waits for the last checkpoint; 0: it takes none
   std::shared_ptr<spdlog::logger> logger = {};  // shared with the host; gets all messages, in place of standard error
   /// The standard options of a job's program, such as {"--state=disk", "--checkpoint-dir=s3://bucket/jobs"}. They override the members above.
   std::vector<std::string> arguments = {};

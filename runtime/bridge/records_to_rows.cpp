@@ -25,6 +25,7 @@ class RecordsToRows final : public ContextOperator {
     if (stream_.type.is_changelog) keep_present_rows(*batch, *out);
     else out->times = std::move(batch->times);
     rows::Vectors converted(parts_.size() + 1);
+    out->columns.reserve(plan_.columns.size());
     for (const rows::FieldPath& path : plan_.columns) {
       const std::uint32_t index = path.front();
       const bool is_time = index == parts_.size() || fields_[index].name == stream_.event_time;
@@ -45,7 +46,7 @@ class RecordsToRows final : public ContextOperator {
   void keep_present_rows(const AnyBatch& changes, rows::RowBatch& out) {
     for (std::size_t i = 0; i < rows_.size(); ++i) {
       const bool is_old = i % 2 == 0;
-      if (is_old && plan_.as_upserts && has_one_key(std::span(rows_).subspan(i, 2))) rows_[i] = nullptr;
+      if (is_old && !key_.empty() && has_one_key(std::span(rows_).subspan(i, 2))) rows_[i] = nullptr;
       if (rows_[i] == nullptr) continue;
       out.signs.push_back(is_old ? -1 : 1);
       out.times.push_back(changes.times[i / 2]);
@@ -68,8 +69,9 @@ class RecordsToRows final : public ContextOperator {
     if (std::ranges::count(out.times, EventTime::min()) > 0) refuse("a record has no event time; call event_time() on the stream");
     if (index == parts_.size()) return times;
     const rows::Vector field = column(index, rows_);
+    const bool is_fine = field.storage() == rows::Storage::Int128;
+    if (!is_fine && !field.has_nulls() && std::ranges::equal(field.values<std::int64_t>(), values)) return times;
     for (std::size_t row = 0; row < values.size(); ++row) {
-      const bool is_fine = field.storage() == rows::Storage::Int128;
       const std::int64_t own = is_fine ? Timestamp::from_nanos(field.integer(row)).event_time().ms : field.values<std::int64_t>()[row];
       if (field.is_null(row) || (own < values[row] && out.sign(row) > 0))
         refuse("field '" + stream_.event_time +

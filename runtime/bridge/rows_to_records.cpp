@@ -39,8 +39,8 @@ class RowsToRecords final : public ContextOperator {
       fill_changes(in, *values, *out);
     } else {
       filler_.fill_all(*values, type_.add_records(*out, in.size()), type_.record_bytes);
-      out->times.resize(in.size());
-      for (std::size_t row = 0; row < in.size(); ++row) out->times[row] = time_of(in, row);
+      out->times.assign(in.size(), EventTime::min());
+      for (std::size_t row = 0; time_ && row < in.size(); ++row) out->times[row] = time_of(in, row);
     }
     context().emit(0, std::move(out));
   }

@@ -18,7 +18,7 @@ namespace weir {
 struct SqlTableOptions {
   /// The column that holds the stream's event time, with its watermarks: the field that event_time() reads, or a new name.
   std::string event_time = {};
-  /// For a stream of Change<T>: the fields that identify a row.
+  /// For a stream of Change<T>: the fields that identify a row. The changes are then read as upserts.
   std::vector<std::string> primary_key = {};
 };
 

@@ -43,6 +43,7 @@ void StreamConnector::add_output(const BridgedStream& stream, NodeId node) {
 }
 
 rows::SourceProperties StreamConnector::reading(const rows::TableSpec& table) const {
+  if (!table.primary_key.empty()) return {.changes = rows::RowChanges::Upserts, .is_stream = true};
   return {.changes = table.options.enabled("changelog") ? rows::RowChanges::Changes : rows::RowChanges::Appends, .is_stream = true};
 }
 
@@ -110,6 +111,10 @@ void StreamConnector::splice(JobGraph planned, const sql::PlannedJob& job, JobGr
     edge.from = ids[edge.from];
     edge.to = ids[edge.to];
     pipeline.edges.push_back(std::move(edge));
+  }
+  for (const auto& [name, input] : inputs_) {
+    if (std::ranges::count(pipeline.edges, input.edge.from, &GraphEdge::from) == 0)
+      throw Failure("no statement reads the table '" + name + "', and its stream has no other consumer");
   }
   for (const auto& [name, output] : outputs_) pass_parallelism_on(pipeline, output.node);
   if (planned.whole_transactions != WholeTransactions::Auto) pipeline.whole_transactions = planned.whole_transactions;

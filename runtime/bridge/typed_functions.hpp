@@ -8,8 +8,11 @@ namespace weir::detail {
 
 /// A string_view parameter borrows from a Text, which shares the characters of its column.
 template <class T>
-using SqlValue = std::conditional_t<std::is_same_v<std::decay_t<T>, std::string_view> || std::is_same_v<std::decay_t<T>, const char*>, Text,
-                                    std::decay_t<T>>;
+struct OwnedValue : std::conditional<std::is_same_v<T, std::string_view> || std::is_same_v<T, const char*>, Text, T> {};
+template <>
+struct OwnedValue<std::optional<std::string_view>> : std::type_identity<std::optional<Text>> {};
+template <class T>
+using SqlValue = OwnedValue<std::decay_t<T>>::type;
 
 template <class R, class... A>
 std::tuple<SqlValue<A>...> sql_parameters(std::function<R(A...)>);

@@ -38,7 +38,8 @@ class ActorTarget::Requester final : public caf::event_based_actor {
 
   /// CAF's request() would need the type of the reply at compile time.
   caf::behavior make_behavior() override {
-    set_down_handler([this](const caf::down_msg& down) { fail("the actor has ended: " + system().render(down.reason)); });
+    set_down_handler(
+        [this](const caf::down_msg& down) { fail("the actor has ended" + (down.reason ? ": " + system().render(down.reason) : "")); });
     monitor(receiver_);
     const caf::message_id id = new_request_id(caf::message_priority::normal);
     const caf::message_handler handlers = request_.accept.or_else([this](const caf::error& error) { on_error(error); });

@@ -30,7 +30,7 @@ class Inlet {
   std::uint64_t push(const T& record) const { return push_all({&record, 1}); }
   /// Accepts all records at once, and returns the number of the last one.
   std::uint64_t push_all(std::span<const T> records) const { return queue_->push(records, Queue::IfFull::Wait).value(); }
-  /// These two accept nothing if they would have to wait.
+  /// These two accept nothing if they would have to wait, or while the job is stopping.
   [[nodiscard]] std::optional<std::uint64_t> try_push(const T& record) const { return try_push_all({&record, 1}); }
   [[nodiscard]] std::optional<std::uint64_t> try_push_all(std::span<const T> records) const {
     return queue_->push(records, Queue::IfFull::Return);

@@ -25,6 +25,7 @@ void InletQueue::announce_change() {
 InletQueue::Lock InletQueue::admit(IfFull if_full) {
   for (Lock lock(mutex_);; changed_.wait(lock)) {
     if (!status_.end.empty()) throw Failure("cannot push: " + status_.end);
+    if (is_stopping_ && if_full == IfFull::Return) return {};  // a callback may call this, and must not fail the last checkpoint
     if (is_closed_ || is_stopping_) throw Failure(is_closed_ ? "cannot push: the inlet is closed" : "cannot push: the job is stopping");
     if (has_room()) return lock;
     if (if_full == IfFull::Return) return {};
@@ -92,6 +93,7 @@ void InletQueue::open(std::uint64_t position, Waker waker) {
     throw PermanentFailure("the job has no checkpoint with the records " + std::to_string(position + 1) + " to " +
                            std::to_string(status_.durable) + ", and the inlet cannot replay them");
   }
+  status_.end.clear();
   read_ = position;
   waker_ = std::move(waker);
   announce_change();
@@ -147,6 +149,12 @@ void InletQueue::on_start(JobListener* predecessor) {
   has_job_ = true;
   status_.is_open = is_stopping_ = is_paused_ = false;
   status_.end.clear();
+}
+
+void InletQueue::on_removed() {
+  const Lock lock(mutex_);
+  status_.end = "an upgrade has removed the inlet's source";
+  announce_change();
 }
 
 void InletQueue::before_stop(const std::function<void()>& ready) {

@@ -64,6 +64,7 @@ class InletQueue : public JobListener {
   void on_closed_earlier(std::uint64_t position);
 
   void on_start(JobListener* predecessor) final;
+  void on_removed() final;
   void before_stop(const std::function<void()>& ready) final;
   std::string on_end(const std::string& reason) final;
 
@@ -71,7 +72,7 @@ class InletQueue : public JobListener {
   using Lock = std::unique_lock<std::mutex>;
   enum class IfFull : std::uint8_t { Wait, Return };
 
-  /// The result owns no lock if there is no room. Throws Failure if no more records are accepted.
+  /// The result owns no lock if there is no room, or if the job is stopping. Throws Failure if no more records are accepted.
   Lock admit(IfFull if_full);
   /// Call it under that lock, after storing the records. Returns the number of the last one.
   std::uint64_t accept(std::size_t records, std::size_t bytes);

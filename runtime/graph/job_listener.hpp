@@ -14,6 +14,8 @@ class JobListener {
   /// Precedes the first task. In an upgrade, `predecessor` is the listener that the old code has under the same name; otherwise it is null.
   /// A Failure refuses the job or the upgrade.
   virtual void on_start(JobListener* predecessor) = 0;
+  /// The job now runs code without this listener. A rollback may still open its operator again.
+  virtual void on_removed() {}
   /// The job stops after all listeners have called `ready`.
   virtual void before_stop(const std::function<void()>& ready) { ready(); }
   /// `reason` is a sentence such as "the job was stopped". Returns a warning, or an empty string.

@@ -11,6 +11,7 @@
 #include <weir/graph/commit_groups.hpp>
 #include <weir/graph/key_order.hpp>
 #include <weir/graph/keyed_sinks.hpp>
+#include <weir/graph/pushed_input.hpp>
 #include <weir/graph/sink_committers.hpp>
 #include <weir/graph/split_order.hpp>
 #include <weir/graph/wiring.hpp>
@@ -208,7 +209,7 @@ Plan Plan::make(JobGraph graph, const PlanOptions& options) {
   plan.options = options;
   Planner(plan).run();
   plan.whole_transactions = keeps_transactions_whole(plan.graph);
-  plan.whole_updates = needs_consistent_barriers(plan.graph) || checkpoints_await_calls(plan.graph);
+  plan.whole_updates = needs_consistent_barriers(plan.graph) || checkpoints_await_calls(plan.graph) || has_pushed_input(plan.graph);
   return plan;
 }
 

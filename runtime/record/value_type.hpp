@@ -182,10 +182,24 @@ concept GrowingContainer = ConvertedContainer<T> && requires(T container, T::val
   container.insert(container.end(), element);
 };
 
+/// Equal hash tables may list their elements in different orders, but must give equal arrays and equal text.
+template <class T>
+void visit_in_encoded_order(const ValueType& /*type*/, const void* container, void* context, ValueType::Visit visit) {
+  std::vector<const typename T::value_type*> elements;
+  for (const auto& element : *static_cast<const T*>(container)) elements.push_back(&element);
+  std::sort(elements.begin(), elements.end(), [](const auto* a, const auto* b) {
+    using Element = Encoded<T>::value_type;
+    if constexpr (IsMap<Encoded<T>>::value) return a->first < b->first;
+    else return weir::hash_of<Element>(*a) < weir::hash_of<Element>(*b);
+  });
+  for (const auto* element : elements) visit(context, element);
+}
+
 template <class T>
 ValueType container_value_type() {
   ValueType type = value_type<Encoded<T>>();
   type.elements = {ElementsOf<T>::clear, ElementsOf<T>::add, ElementsOf<T>::visit};
+  if constexpr (requires { typename T::hasher; }) type.elements.visit = visit_in_encoded_order<T>;
   return type;
 }
 

@@ -164,7 +164,11 @@ class Confinement(TokensTest):
         head = b"-- weir script 2\n-- job: j\n-- file: j.py\n-- time zone: UTC\n-- number: 0\n-- text bytes: 9\n\n"
         for bundle in (b"\x7fELF", head + b"SELECT 1;pickled"):
             self.assertIn("must be SQL scripts", self.api("alice", "POST", "bundles", bundle, status=403)["error"])
-        for function in ("'os.getcwd' LANGUAGE PYTHON", "'f' LANGUAGE CPP USING ARTIFACT 'f.so'", f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'"):
+        for function in (
+            "'os.getcwd' LANGUAGE PYTHON",
+            "'f' LANGUAGE CPP USING ARTIFACT 'f.so'",
+            f"'a.B' LANGUAGE JAVA USING JAR '{self.home}/a.jar'",
+        ):
             self.assert_denied(f"CREATE FUNCTION f AS {function}; SELECT f();")
         self.assert_denied(
             "CREATE TABLE t (k INT PRIMARY KEY NOT ENFORCED, v INT)"

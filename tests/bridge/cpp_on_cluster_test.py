@@ -23,7 +23,8 @@ def of_earlier_release(code):
 
 def view_with_factor(factor):
     return f"""after=CREATE MATERIALIZED VIEW sums AS
-        SELECT shop, SUM(qty * factor) AS qty FROM seen JOIN (VALUES (0, {factor}), (1, 1)) AS v (odd, factor) ON MOD(qty, 2) = odd GROUP BY shop"""
+        SELECT shop, SUM(qty * factor) AS qty
+        FROM seen JOIN (VALUES (0, {factor}), (1, 1)) AS v (odd, factor) ON MOD(qty, 2) = odd GROUP BY shop"""
 
 
 class CppOnCluster(ProgramTest):
@@ -70,10 +71,15 @@ class CppOnCluster(ProgramTest):
     def upgrade_package(self, version, **variables):
         (self.folder / "weir.toml").write_text(f'data = "{self.folder}/old"\n')
         environment = {"PATH": f"{BUILD}/bin:/usr/bin:/bin", "WEIR_NODE_CONFIG": self.folder / "weir.toml", **variables}
-        return subprocess.run([ROOT / "deploy/debian/preinst", "upgrade", "0.10.0", version], env=environment, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [ROOT / "deploy/debian/preinst", "upgrade", "0.10.0", version], env=environment, capture_output=True, text=True, check=False
+        )
 
     def test_a_wrong_library_is_refused(self):
-        for contents, message in ((b"text", "not a library of SQL functions"), (of_earlier_release(LIBRARY.read_bytes()), "built for Weir 0.10")):
+        for contents, message in (
+            (b"text", "not a library of SQL functions"),
+            (of_earlier_release(LIBRARY.read_bytes()), "built for Weir 0.10"),
+        ):
             (self.folder / "prices.so").write_bytes(contents)
             self.assertIn(message, self.weir("sql", "-e", VWAP + "SELECT vwap(1, 1)", status=2))
 
@@ -81,7 +87,12 @@ class CppOnCluster(ProgramTest):
         (commands,) = (block for block in re.findall(r"```sh\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL) if "--join" in block)
         ports = {usual: str(free_port()) for usual in ("7070", "7071", "7080", "7081")}
         http = "127.0.0.1:" + ports["7071"]
-        self.environment |= {"WEIR_NODE": http, "WEIR_NODE_HTTP": http, "WEIR_NODE_LISTEN": "127.0.0.1:" + ports["7070"], "WEIR_NODE_SLOTS": "2"}
+        self.environment |= {
+            "WEIR_NODE": http,
+            "WEIR_NODE_HTTP": http,
+            "WEIR_NODE_LISTEN": "127.0.0.1:" + ports["7070"],
+            "WEIR_NODE_SLOTS": "2",
+        }
         (self.folder / "build-quick").symlink_to(BUILD)
         for line in re.sub(r"70[78][01]", lambda usual: ports[usual[0]], commands).splitlines():
             words = line.partition("#")[0].split()[1:]

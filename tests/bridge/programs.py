@@ -14,7 +14,15 @@ class ProgramTest(ClusterTest):
     def start_program(self, name, *words):
         log = self.enterContext(tempfile.TemporaryFile("a+"))
         process = self.enterContext(
-            subprocess.Popen([BUILD / "bin" / name, *words], cwd=self.folder, env=self.environment, stdin=subprocess.PIPE, stdout=log, stderr=log, bufsize=0)
+            subprocess.Popen(
+                [BUILD / "bin" / name, *words],
+                cwd=self.folder,
+                env=self.environment,
+                stdin=subprocess.PIPE,
+                stdout=log,
+                stderr=log,
+                bufsize=0,
+            )
         )
         process.log = log
         self.started.append(process)

@@ -43,13 +43,23 @@ class SavedState(ProgramTest):
             job.terminate()
             self.assertEqual(job.wait(120), 0, printed_by(job))
         return {
-            shop: {"shop": shop, "wide": shop != "b", "last": {"qty": history[-1]} if history else None, "history": history or None, "counts": counts or None}
+            shop: {
+                "shop": shop,
+                "wide": shop != "b",
+                "last": {"qty": history[-1]} if history else None,
+                "history": history or None,
+                "counts": counts or None,
+            }
             for shop, (history, counts) in model.items()
             if history or counts
         }
 
     def read(self, path):
-        self.weir("sql", "-e", saved(path) + "CREATE TABLE o WITH ('connector' = 'filesystem', 'path' = 'o', 'format' = 'json') AS SELECT * FROM saved")
+        self.weir(
+            "sql",
+            "-e",
+            saved(path) + "CREATE TABLE o WITH ('connector' = 'filesystem', 'path' = 'o', 'format' = 'json') AS SELECT * FROM saved",
+        )
         rows = [json.loads(line) for file in self.folder.glob("o/part*") for line in file.read_text().splitlines()]
         self.assertEqual(len(rows), len({row["shop"] for row in rows}))
         return {row["shop"]: row for row in rows}

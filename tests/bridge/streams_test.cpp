@@ -1,6 +1,8 @@
 // Records on their way through SQL and back: types, time, changes, functions and mistakes.
 #include <random>
 #include <set>
+#include <unordered_map>
+#include <unordered_set>
 
 #include <doctest/doctest.h>
 
@@ -162,6 +164,34 @@ TEST_CASE("random changes give the rows of a reference, through two queries and 
   }
 }
 
+TEST_CASE("the changes of a table with a primary key need no old rows") {
+  Pipeline pipeline("upserts");
+  Sql sql(pipeline);
+  std::vector<Change<Sale>> changes(4);
+  changes[0].after = {"a", 1};
+  changes[1].after = {"a", 20};
+  changes[2].after = {"b", 300};
+  changes[3].before = {"b", 0};
+  sql.table("stock", pipeline.source("changes", collection(changes)), {.primary_key = {"shop"}});
+  sql.scalar("or_all", [](std::optional<std::string_view> shop) { return shop.value_or("all"); });
+  const auto sums = collect(sql.query<Change<Sale>>("sum", "SELECT or_all(NULL) AS shop, SUM(qty) AS qty FROM stock"));
+  pipeline.run();
+  CHECK((sums.records().back().after == Sale{"all", 20}));
+}
+
+TEST_CASE("equal hash tables are equal in SQL") {
+  using Tables = std::tuple<std::unordered_set<std::string>, std::unordered_map<int, int>, std::unordered_multimap<int, int>>;
+  Pipeline pipeline("sets");
+  Sql sql(pipeline);
+  const std::vector<Tables> rows{{{"a", "b", "c"}, {{1, 1}, {2, 2}}, {{1, 1}, {1, 2}}},
+                                 {{"c", "b", "a"}, {{2, 2}, {1, 1}}, {{1, 2}, {1, 1}}}};
+  sql.table("sets", pipeline.source("rows", collection(rows)));
+  const auto pairs = collect(
+      sql.query<Tables>("pairs", "SELECT x.* FROM sets x, sets y WHERE x.f0 = y.f0 AND MAP_KEYS(x.f1) = MAP_KEYS(y.f1) AND x.f2 = y.f2"));
+  pipeline.run();
+  CHECK((pairs.records() == std::vector(4, rows[0])));
+}
+
 TEST_CASE("functions skip NULL and the rows that CASE excludes") {
   CHECK((result_of("SELECT shop, COALESCE(twice(CAST(NULLIF(qty, 1) AS INT)), twice(NULL), -1) AS qty FROM sales") ==
          std::vector<Sale>{{"a", -1}, {"b", 4}}));
@@ -179,6 +209,7 @@ TEST_CASE("a mistake is reported with the name of its field") {
   CHECK_THROWS_WITH(result_of("SELECT shop, qty * 0.5 AS qty FROM sales"), Contains("field 'qty' is BIGINT, which cannot hold DECIMAL"));
   CHECK_THROWS_WITH(result_of("SELECT shop, NULLIF(qty, 1) AS qty FROM sales"), Contains("field 'qty' cannot hold NULL"));
   CHECK_THROWS_WITH(result_of("SELECT shop, SUM(qty) AS qty FROM sales GROUP BY shop"), Contains("query<weir::Change<T>>"));
+  CHECK_THROWS_WITH(result_of("SELECT 'a' AS shop, 1 AS qty"), Contains("no statement reads the table 'sales'"));
   CHECK_THROWS_WITH(result_of("SELECT shop, qtx FROM sales"), Contains("qtx"));
   CHECK_THROWS_WITH(result_of("SELECT * FROM sales", {.event_time = "qty"}), Contains("'qty' is not an event-time attribute"));
   CHECK_THROWS_WITH(result_of("SELECT shop, twice(qty) AS qty FROM sales"), Contains("parameter '1' is INT, which cannot hold BIGINT"));

@@ -35,7 +35,8 @@ class TradeService(ProgramTest):
         self.wait_for(service, lambda: "fee schedule" in printed_by(service) and len(acknowledged(service)) > 20, "a restart")
         service.stdin.write(b"7\n")  # the exception may have rolled the first rescale back
         self.wait_for(service, lambda: re.search(r"7.*: done", printed_by(service)), "a rescale")
-        query = "SELECT trades, cents, COUNT(*), COUNT(DISTINCT window_start), EXTRACT(EPOCH FROM MAX(window_start))::int FROM minutes GROUP BY 1, 2"
+        query = """SELECT trades, cents, COUNT(*), COUNT(DISTINCT window_start), EXTRACT(EPOCH FROM MAX(window_start))::int
+            FROM minutes GROUP BY 1, 2"""
         rows = subprocess.check_output(["psql", "-XAt", "-h", "127.0.0.1", "-p", port, "-c", query], text=True, timeout=120)
         minutes = int(rows.split("|")[3])
         self.assertEqual(rows, f"30|3150|{2 * minutes}|{minutes}|{60 * (minutes - 1)}\n")

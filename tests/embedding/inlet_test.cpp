@@ -97,6 +97,56 @@ TEST_CASE("a failed job releases its producers, and the next job gets the record
   CHECK(counting.total() == 101);
 }
 
+TEST_CASE("a stop waits for queued records and asynchronous calls") {
+  for (const bool is_closed : {false, true}) {
+    const Inlet<std::int64_t> inlet;
+    std::int64_t sum = 0;
+    const auto answer_on_retry = [asked = std::set<std::int64_t>()](std::int64_t n, const AsyncReply<std::int64_t>& reply) mutable {
+      if (asked.insert(n).second) reply.fail("busy");
+      else reply(n);
+    };
+    const auto build = [&](Pipeline& pipeline, const Options&) {
+      pipeline.source("numbers", inlet)
+          .rebalance()
+          .async<std::int64_t>("call", answer_on_retry, {.attempts = 2, .backoff = 30ms})
+          .sink("sum", Callback([&](std::int64_t n) { sum += n; }));
+    };
+    const auto job = Admin::start("calls", build, {.parallelism = 3, .arguments = {"--alignment-limit=1ms"}});
+    inlet.await_durable(inlet.push_all(numbers_up_to(1000)));
+    CHECK(sum == 500'500);
+    inlet.push_all(numbers_up_to(2000));
+    job->change({.parallelism = 2});
+    inlet.push(5000);
+    if (is_closed) inlet.close();
+    job->stop();
+    CHECK(sum == 500'500 + 2'001'000 + 5000);
+  }
+}
+
+TEST_CASE("a function that pushes to its own inlet does not fail a stop") {
+  CountingJob counting;
+  counting.on_record = [&](std::int64_t number) { static_cast<void>(counting.inlet.try_push(number + 1)); };
+  const auto job = counting.start();
+  counting.inlet.push(0);
+  job->stop();
+  CHECK(job->status().restarts == 0);
+  CHECK(counting.total() == counting.inlet.position());
+}
+
+TEST_CASE("an inlet refuses pushes after an upgrade has removed it") {
+  CountingJob counting;
+  const Inlet<int> extra;
+  const auto job = counting.start({.on_warning = [](const std::string&) {}});
+  const BuildPipeline with_extra = [&](Pipeline& pipeline, const Options& options) {
+    counting.code()(pipeline, options);
+    pipeline.source("extra", extra).sink("discard", Blackhole{});
+  };
+  CHECK(job->upgrade(with_extra, {}).status == "done");
+  extra.await_durable(extra.push(1));
+  CHECK(job->upgrade(counting.code(), {.drop_state = std::vector<std::string>{"extra"}}).status == "done");
+  CHECK_THROWS_WITH(extra.push(2), doctest::Contains("an upgrade has removed"));
+}
+
 TEST_CASE("a paused inlet does not delay a stop, and its records are reported") {
   CountingJob counting;
   std::string warning;

@@ -129,6 +129,7 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
   job.writer = parts.writer;
   job.began = [&parts](PlannedTasks tasks) {
     const std::lock_guard lock(parts.tasks_mutex);
+    notify_removed_listeners(parts.tasks.plan->graph, tasks.plan->graph);
     parts.tasks = std::move(tasks);
   };
   job.ended = [&parts, ended = job.job.ended](JobOutcome outcome) {
@@ -222,7 +223,7 @@ std::vector<wire::TaskViews> EmbeddedJob::ask_views(const wire::ViewQuestion& wa
 }
 
 std::optional<JobOutcome> EmbeddedJob::wait_for(Duration limit) {
-  constexpr Duration kForEver = 24h * 36'500;  // the library counts nanoseconds, of which there are 292 years
+  constexpr Duration kForEver = 24h * 36'500;                      // the library counts nanoseconds, of which there are 292 years
   const std::shared_future<JobOutcome> outcome = parts_->outcome;  // a copy for each thread that waits
   return outcome.wait_for(std::min(limit, kForEver)) == std::future_status::ready ? std::optional(outcome.get()) : std::nullopt;
 }

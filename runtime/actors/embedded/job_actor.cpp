@@ -19,6 +19,7 @@
 #include <weir/coordination/rate_shares.hpp>
 #include <weir/dataflow/memory_limit.hpp>
 #include <weir/graph/acknowledged_input.hpp>
+#include <weir/graph/pushed_input.hpp>
 
 namespace weir {
 namespace {
@@ -545,7 +546,7 @@ class Job final : private ChangeEnvironment {
     common.temporary_checkpoints = options_.job.temporary_checkpoints;
     common.flushes = common.temporary_checkpoints && acknowledges_input(attempt.plan()->graph);
     common.isolating = isolating_;
-    common.alignment_limit = options_.job.alignment_limit;
+    common.alignment_limit = effective_alignment_limit(attempt.plan()->graph, options_.job.alignment_limit);
     common.credit = options_.job.credit;
     common.state = options_.job.state;
     common.disk = options_.job.disk;
@@ -571,7 +572,7 @@ class Job final : private ChangeEnvironment {
   std::shared_ptr<MemoryLimit> memory_ = MemoryLimit::of_process();  // shared with the tasks
   bool quitting_ = false;
   std::optional<Savepoint> savepoint_;
-  std::optional<JobOutcome> outcome_;  // set from the job's end until it is reported
+  std::optional<JobOutcome> outcome_;       // set from the job's end until it is reported
   std::optional<CheckpointId> ended_with_;  // set from the job's end on; 0 without a last checkpoint
   Alarms alarms_;
   std::shared_ptr<const Plan> plan_ = options_.plan;  // after the last change that is done

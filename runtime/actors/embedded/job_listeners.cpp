@@ -25,6 +25,12 @@ void JobListeners::end(const std::string& reason) {
   }
 }
 
+void notify_removed_listeners(const JobGraph& before, const JobGraph& after) {
+  for (const GraphNode& node : before.nodes) {
+    if (node.listener && std::ranges::count(after.nodes, node.listener, &GraphNode::listener) == 0) node.listener->on_removed();
+  }
+}
+
 void prepare_listeners_for_stop(const JobGraph& graph, const std::function<void()>& ready) {
   const auto awaited = std::make_shared<std::atomic<std::size_t>>(1);  // shared by the listeners
   const auto count_down = [awaited, ready] {

@@ -25,6 +25,9 @@ class JobListeners {
   bool has_ended_ = false;
 };
 
+/// Tells the listeners that only `before` has.
+void notify_removed_listeners(const JobGraph& before, const JobGraph& after);
+
 /// Calls `ready` once all listeners of the graph are ready for a stop.
 void prepare_listeners_for_stop(const JobGraph& graph, const std::function<void()>& ready);
 

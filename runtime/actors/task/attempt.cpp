@@ -9,6 +9,7 @@
 #include <weir/actors/combiner_actor.hpp>
 #include <weir/actors/task_actor.hpp>
 #include <weir/base/process_memory.hpp>
+#include <weir/graph/pushed_input.hpp>
 
 namespace weir {
 namespace {
@@ -260,7 +261,8 @@ void Attempt::steer(const wire::Steer& steer, JsonOfBatch json) {
     if (!tasks_[task]) continue;
     const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
     const std::string& head = plan.graph.nodes[vertex.nodes.front()].name;
-    message::Steer told{share_of_rate(steer.limits, head, vertex), Duration(static_cast<std::int64_t>(steer.alignment_limit_ms)),
+    message::Steer told{share_of_rate(steer.limits, head, vertex),
+                        effective_alignment_limit(plan.graph, Duration(static_cast<std::int64_t>(steer.alignment_limit_ms))),
                         watched_outputs(plan, vertex, steer), json};
     if (told.limit && steer.shares.contains(task)) *told.limit *= vertex.parallelism * steer.shares.at(task);
     supervisor_->send(tasks_[task], std::move(told));

@@ -34,6 +34,7 @@ void Task::act_on_trigger() {
   if (transactions_ && transactions_->held_barrier()) return;
   if (!trigger_ || !gate_.all_ended() || !passes_postponed(*trigger_)) return;
   if (transactions_ && transactions_->trigger_awaits_commit(*trigger_)) return;
+  if (transactions_ && !source_ && awaited_ && transactions_->trigger_awaits_calls(*trigger_, awaited_->due)) return;
   auto* delay = finished_ || rest_ || holds() ? nullptr : dynamic_cast<BarrierDelay*>(source_);
   if (delay != nullptr && delay->delays(trigger_->checkpoint)) return;
   const Barrier barrier = *trigger_;

@@ -14,6 +14,8 @@ bool may_be_consistent(const Barrier& barrier) {
   return barrier.consistent && barrier.mode != Barrier::Mode::Overtaking && barrier.mode != Barrier::Mode::Switching;
 }
 
+bool has_calls(const TaskNode& node) { return node.op->capacity_in_use() > 0 && !node.op->drained(); }
+
 }  // namespace
 
 TaskTransactions::TaskTransactions(const std::vector<TaskNode>& nodes, const JobSettings& settings, TaskEnvironment& environment,
@@ -51,6 +53,15 @@ bool TaskTransactions::trigger_awaits_commit(const Barrier& trigger) {
   return true;
 }
 
+bool TaskTransactions::trigger_awaits_calls(const Barrier& trigger, ProcessingTime deadline) {
+  constexpr Duration kPollInterval{20};
+  const ProcessingTime now = environment_.now();
+  if (!nodes_.front().whole_updates || !may_be_consistent(trigger) || now >= deadline || std::ranges::none_of(nodes_, has_calls))
+    return false;
+  environment_.wake_at(now + kPollInterval);
+  return true;
+}
+
 /// After an interrupted transaction, the source requests a checkpoint before it reads on, because the next one may be just as long.
 bool TaskTransactions::source_awaits_trigger() {
   if (!interrupted_ || source_consistency() != SourceConsistency::BetweenTransactions) return false;
@@ -76,7 +87,6 @@ void TaskTransactions::hold_barrier(const Barrier& barrier) {
 
 TaskTransactions::Step TaskTransactions::step_held_barrier(ProcessingTime deadline) {
   const Barrier barrier = *held_barrier_;
-  const auto has_calls = [](const TaskNode& node) { return node.op->capacity_in_use() > 0 && !node.op->drained(); };
   const ProcessingTime now = environment_.now();
   if (!may_be_consistent(barrier) || now >= deadline) return Step::Ready;
   ProcessingTime until = std::ranges::any_of(nodes_, has_calls) ? deadline : now;

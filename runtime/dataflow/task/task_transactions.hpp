@@ -38,6 +38,8 @@ class TaskTransactions {
   void on_source_end() { source_ = nullptr; }
   /// Whether the source must finish its transaction before it injects this barrier.
   bool trigger_awaits_commit(const Barrier& trigger);
+  /// The same for the asynchronous calls of a task whose input has ended, and which therefore gets no barrier to hold.
+  bool trigger_awaits_calls(const Barrier& trigger, ProcessingTime deadline);
   /// Whether the source must wait for a checkpoint before it reads on.
   bool source_awaits_trigger();
 

@@ -17,7 +17,8 @@ WEIR_RECORD(Bid, auction, bidder, price, ts, extra);
 namespace {
 
 constexpr const char* kGenerated = R"(
-  CREATE TABLE events (event_type INT, bid ROW<auction BIGINT, bidder BIGINT, price BIGINT, `dateTime` TIMESTAMP(3), extra STRING>,
+  CREATE TABLE events (event_type INT, person ROW<id BIGINT>, auction ROW<id BIGINT>,
+    bid ROW<auction BIGINT, bidder BIGINT, price BIGINT, `dateTime` TIMESTAMP(3), extra STRING>,
     ts AS COALESCE(bid.`dateTime`, TIMESTAMP '2000-01-01 00:00:00'), WATERMARK FOR ts AS ts - INTERVAL '4' SECOND)
   WITH ('connector' = 'nexmark', 'events.num' = '3000000');
   CREATE VIEW source AS SELECT bid.auction, bid.bidder, bid.price, ts, bid.extra FROM events WHERE event_type = 2;)";

@@ -28,16 +28,21 @@ struct Load {
   std::int64_t interval_ns;  // between records; 0: as fast as possible
 };
 
+double quantile_us(std::vector<std::int64_t>& nanos, double share) {
+  std::ranges::sort(nanos);
+  return static_cast<double>(nanos[static_cast<std::size_t>(share * static_cast<double>(nanos.size()))]) / 1e3;
+}
+
 class Trial {
  public:
-  explicit Trial(Load load) : load_(load), latencies_(load.interval_ns == 0 ? 0 : load.records) {}
+  explicit Trial(Load load) : load_(load), latencies_(load.interval_ns == 0 ? 0 : load.records), delays_(latencies_) {}
 
   void receive(const Tick& tick) {
     if (load_.interval_ns != 0) latencies_[received_] = now_ns() - tick.pushed_ns;
     if (++received_ == load_.records) done_.set_value();
   }
 
-  /// A record's latency counts from when it was due, so that a stalled producer hides nothing.
+  /// A stalled producer would hide latency, so it is also counted from when each record was due.
   template <class Push>
   void run(const char* name, const Push& push) {
     std::vector<Tick> batch(load_.batch);
@@ -45,8 +50,10 @@ class Trial {
     const std::clock_t cpu = std::clock();
     for (std::int64_t sent = 0; std::cmp_less(sent, load_.records);) {
       const std::int64_t due = began + sent * load_.interval_ns;
-      while (now_ns() < due) {}
-      for (Tick& tick : batch) tick = {sent++ % kKeys, due};
+      std::int64_t now = now_ns();
+      for (; now < due; now = now_ns()) std::this_thread::yield();
+      if (load_.interval_ns != 0) delays_[static_cast<std::size_t>(sent)] = now - due;
+      for (Tick& tick : batch) tick = {sent++ % kKeys, now};
       push(batch);
     }
     done_.get_future().wait();
@@ -56,14 +63,15 @@ class Trial {
                   1e3 * records / static_cast<double>(now_ns() - began), 1e3 * static_cast<double>(std::clock() - cpu) / records);
       return;
     }
-    std::ranges::sort(latencies_);
-    const auto micros = [&](double share) { return static_cast<double>(latencies_[static_cast<std::size_t>(share * records)]) / 1e3; };
-    std::printf("%-22s 100,000 records/s: p50 %.0f us, p99 %.0f us, p99.9 %.0f us\n", name, micros(0.5), micros(0.99), micros(0.999));
+    std::ranges::transform(delays_, latencies_, delays_.begin(), std::plus());
+    std::printf("%-22s 100,000 records/s: p50 %.0f us, p99 %.0f us, p99 from the due time %.0f us\n", name, quantile_us(latencies_, 0.5),
+                quantile_us(latencies_, 0.99), quantile_us(delays_, 0.99));
   }
 
  private:
   const Load load_;
   std::vector<std::int64_t> latencies_;
+  std::vector<std::int64_t> delays_;  // of the producer
   alignas(64) std::size_t received_ = 0;
   std::promise<void> done_;
 };
@@ -82,9 +90,8 @@ void run_weir(const char* name, Load load, std::uint32_t threads) {
   Trial trial(load);
   const weir::Inlet<Tick> inlet;
   const auto build = [&](weir::Pipeline& pipeline, const weir::Options&) {
-    pipeline.source("ticks", inlet).key_by(&Tick::key).process("count", CountTicks{}).sink("out", weir::Callback([&](const Tick& tick) {
-                                                                                             trial.receive(tick);
-                                                                                           }));
+    const weir::Callback receive([&](const Tick& tick) { trial.receive(tick); });
+    pipeline.source("ticks", inlet).key_by(&Tick::key).process("count", CountTicks{}).sink("out", receive);
   };
   const auto job = weir::Admin::start("bench", build, {.threads = threads, .checkpoint_interval = std::chrono::seconds(1)});
   inlet.position();
