@@ -23,7 +23,7 @@
 #include <weir/operators/job.hpp>
 
 namespace spdlog {
-class logger;
+class logger;  // NOLINT(readability-identifier-naming)
 }
 
 namespace weir {

@@ -14,7 +14,7 @@ namespace {
 
 using Numbers = RecordList<std::int64_t>;
 
-struct Process {
+struct Host {
   struct Config : caf::actor_system_config {
     Config() {
       load<caf::io::middleman>();
@@ -26,7 +26,7 @@ struct Process {
   caf::actor_system system{config};
 
   template <class Handle>
-  Handle reach(Process& other, const Handle& actor) {
+  Handle reach(Host& other, const Handle& actor) {
     if (&other == this) return actor;
     return *system.middleman().remote_actor<Handle>("127.0.0.1", *other.system.middleman().publish(actor, 0, "127.0.0.1"));
   }
@@ -64,8 +64,8 @@ caf::behavior adder(caf::event_based_actor* self, std::atomic<std::int64_t>* sum
 }  // namespace
 
 TEST_CASE("a remote producer gets credit and acknowledgements, and may repeat its pushes") {
-  Process service;
-  Process producer;
+  Host service;
+  Host producer;
   CountingJob counting{Inlet<std::int64_t>({.capacity_records = 1, .replay_bytes = 1})};
   const auto job = counting.start();
   const auto local = source_actor(service.system, counting.inlet);
@@ -88,9 +88,9 @@ TEST_CASE("a remote producer gets credit and acknowledgements, and may repeat it
 }
 
 TEST_CASE("the successors of a dead step and a dead sink get every record") {
-  Process service;
-  Process remote;
-  for (Process* host : {&service, &remote}) {
+  Host service;
+  Host remote;
+  for (Host* host : {&service, &remote}) {
     std::atomic<std::int64_t> sum = 0;
     std::vector<caf::actor> spawned;
     std::mutex mutex;
@@ -119,7 +119,7 @@ TEST_CASE("the successors of a dead step and a dead sink get every record") {
 }
 
 TEST_CASE("a sink fails its job if its actor is dead or silent") {
-  Process service;
+  Host service;
   const auto run = [&](const ActorTarget& target) {
     Pipeline pipeline("sink");
     pipeline.source("numbers", collection(numbers_up_to(100))).sink("sum", ActorSink{target});

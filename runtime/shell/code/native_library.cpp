@@ -37,7 +37,7 @@ const rows::NativeFunctions& load_native_library(const std::string& path, std::s
   if (library.functions) return *library.functions;
   if (is_new) library.file = Descriptor(::memfd_create(mark->job.substr(0, 64).c_str(), MFD_CLOEXEC));
   const std::string file = "/proc/self/fd/" + std::to_string(library.file.get());
-  if (is_new && !std::ofstream(file, std::ios::binary).write(contents.data(), std::ssize(contents)).flush()) {
+  if (is_new && !(std::ofstream(file, std::ios::binary) << contents).flush()) {
     const std::string reason = std::strerror(errno);
     loaded->erase(entry);
     throw PermanentFailure("cannot copy " + path + " into memory: " + reason);
