@@ -19,7 +19,7 @@ RUN python3 -m venv /pip && \
 COPY . .
 ARG WEIR_JOBS=
 RUN bash deploy/build --without-tests weir manual \
-      auction_bids_bundle order_changes_bundle sales_totals_bundle \
+      auction_bids_bundle busy_hosts_bundle order_changes_bundle sales_totals_bundle \
       card_patterns_bundle cpu_average_bundle flights_bundle fraud_bundle harness_bundle learning_bundle monitoring_bundle nexmark_bundle orders_bundle \
       testing_bundle word_count_bundle
 

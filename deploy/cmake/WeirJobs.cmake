@@ -11,7 +11,7 @@ function(weir_add_job name)
   cmake_parse_arguments(PARSE_ARGV 1 job "ADMIN;SQL" "" "CONNECTORS")
   weir_require_connectors(${name} ${job_CONNECTORS})
   add_executable(${name} ${job_UNPARSED_ARGUMENTS})
-  if(NOT TARGET TCMalloc::minimal)
+  if(weir_installed_modules AND NOT TARGET TCMalloc::minimal)  # a build from source has required it already
     message(FATAL_ERROR "job ${name} needs tcmalloc; install Debian's package libgoogle-perftools-dev")
   endif()
   target_link_libraries(${name} PRIVATE Weir::weir)

@@ -335,6 +335,7 @@ class Image(unittest.TestCase):
     def test_it_holds_the_bundles_of_all_examples(self):
         examples = {path.stem for path in (ROOT / "examples").glob("*.cpp")} | {path.parent.name for path in (ROOT / "examples").glob("*/*.cpp")}
         examples = examples - {"admin", "servers"} | {path.stem for path in (ROOT / "examples/servers").glob("*.cpp")}  # there each file is a job; admin has programs
+        examples = examples - {"embedding", "sql_bridge"} | {"busy_hosts"}  # the only job in those two
         built = {name for line in instructions("RUN", stage=0) for name in re.findall(r"(\w+)_bundle", line)}
         self.assertEqual(built, examples)
 

@@ -60,12 +60,12 @@ cp "$source"/tests/bridge/plugin/* "$source/examples/sql_bridge/price_functions.
   cmake --build plugin/build --target plugin ${long:+all}; } >plugin.log || { cat plugin.log; exit 1; }
 ! ldd plugin/build/libplugin.so | grep tcmalloc || fail "an embedded Weir replaces the allocator of its host"
 python3 -c 'import ctypes; ctypes.CDLL("plugin/build/libplugin.so").write_numbers()'
-[[ $("$scratch/prefix/bin/weir" sql --quiet -e "CREATE TABLE t (n INT) WITH ('connector' = 'filesystem', 'path' = 'numbers', 'format' = 'avro');
+[[ $("$scratch/prefix/bin/weir" sql --quiet --parallelism 1 -e "CREATE TABLE t (n INT) WITH ('connector' = 'filesystem', 'path' = 'numbers', 'format' = 'avro');
   SELECT * FROM t") == '+I[42]' ]] || fail "the plugin has not written its row through a module"
 if [[ $long ]]; then
   plugin/build/cpu_average --input readings.csv | sort | diff - <(sort rows.txt) || fail "clang's program gives other rows"
   "$scratch/prefix/bin/weir" worker --describe plugin/build/lib/jobs/cpu_average.so --set input=x >/dev/null || fail "clang's bundle is refused"
-  [[ $("$scratch/prefix/bin/weir" sql --quiet -e "CREATE FUNCTION net AS 'net' LANGUAGE CPP
+  [[ $("$scratch/prefix/bin/weir" sql --quiet --parallelism 1 -e "CREATE FUNCTION net AS 'net' LANGUAGE CPP
     USING ARTIFACT 'plugin/build/lib/functions/price_functions.so'; SELECT net(5, 0.25)") == '+I[4.0]' ]] || fail "clang's function is wrong"
 fi
 
