@@ -6,6 +6,7 @@
 #include <weir/embedding/actors.hpp>
 
 #include "counting_job.hpp"
+#include "support/sanitized.hpp"
 
 using namespace weir;
 using namespace weir::testing;
@@ -19,6 +20,8 @@ struct Host {
     Config() {
       load<caf::io::middleman>();
       set("scheduler.policy", caf::atom("sharing"));
+      // CAF's parallel deserializers pass messages to each other under a lock in its library, which ThreadSanitizer cannot see.
+      if (kSanitized) set("middleman.workers", 0);
       add_record_type<std::int64_t>(*this, "number");
     }
   };
