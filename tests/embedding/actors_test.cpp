@@ -36,7 +36,7 @@ struct Host {
 
   /// Returns the reply or the error as text.
   template <class... Arguments>
-  std::string ask(const SourceActor<std::int64_t>& source, Arguments... arguments) {
+  std::string ask(const SourceActor<std::int64_t>& source, const Arguments&... arguments) {
     std::string reply;
     const caf::scoped_actor self(system);
     self->request(source, caf::infinite, arguments...)
