@@ -13,7 +13,7 @@ inline bool has_pushed_input(const JobGraph& graph) {
 }
 
 inline Duration effective_alignment_limit(const JobGraph& graph, Duration configured) {
-  constexpr Duration kWithPushedInput{300'000};  // half of the default checkpoint timeout
+  constexpr Duration kWithPushedInput = std::chrono::years(1);  // the checkpoint times out first, with a warning
   return has_pushed_input(graph) ? std::max(configured, kWithPushedInput) : configured;
 }
 
