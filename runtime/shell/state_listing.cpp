@@ -4,7 +4,6 @@
 #include <weir/cli/printable.hpp>
 #include <weir/cli/text_table.hpp>
 #include <weir/node/api_json.hpp>
-#include <weir/state/overflow_rows.hpp>
 #include <weir/tables/saved_function.hpp>
 
 namespace weir::shell {
@@ -42,7 +41,7 @@ ListedOperator listed_operator(const rows::OpenSavepoint& savepoint, const Opera
   std::map<std::string, ListedState> tables;
   for (const PartReference& part : stored.parts) {
     const bool is_in_flight = part.kind == ChunkKind::InFlight;
-    const std::string table = is_in_flight ? "records" : is_overflow(part.table) ? owner_of_overflow(part.table) : part.table;
+    const std::string table = is_in_flight ? "records" : rows::owning_table(part);
     if (table.starts_with('~')) continue;
     ListedState& state =
         tables.try_emplace(is_in_flight ? "" : table, ListedState{table, is_in_flight ? "in flight" : "operator"}).first->second;

@@ -85,7 +85,7 @@ class CppOnCluster(ProgramTest):
 
     def test_the_cluster_of_the_readme(self):
         (commands,) = (block for block in re.findall(r"```sh\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL) if "--join" in block)
-        ports = {usual: str(free_port()) for usual in ("7070", "7071", "7080", "7081")}
+        ports = {documented: str(free_port()) for documented in ("7070", "7071", "7080", "7081")}
         http = "127.0.0.1:" + ports["7071"]
         self.environment |= {
             "WEIR_NODE": http,
@@ -94,7 +94,7 @@ class CppOnCluster(ProgramTest):
             "WEIR_NODE_SLOTS": "2",
         }
         (self.folder / "build-quick").symlink_to(BUILD)
-        for line in re.sub(r"70[78][01]", lambda usual: ports[usual[0]], commands).splitlines():
+        for line in re.sub(r"70[78][01]", lambda documented: ports[documented[0]], commands).splitlines():
             words = line.partition("#")[0].split()[1:]
             if words[-1] == "&":
                 self.wait_for(self.start(*words[:-1]), lambda: self.nodes_up() == len(self.started), "the node")

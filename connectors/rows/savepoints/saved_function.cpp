@@ -19,9 +19,9 @@ Manifest newest_manifest(const SavepointReader& reader) {
   return *std::move(manifest);
 }
 
-std::string owning_table(const PartReference& part) { return is_overflow(part.table) ? owner_of_overflow(part.table) : part.table; }
-
 }  // namespace
+
+std::string owning_table(const PartReference& part) { return is_overflow(part.table) ? owner_of_overflow(part.table) : part.table; }
 
 OpenSavepoint::OpenSavepoint(const std::string& location) : reader(StorageLocation(location)), manifest(newest_manifest(reader)) {}
 

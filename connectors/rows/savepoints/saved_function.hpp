@@ -12,6 +12,9 @@
 
 namespace weir::rows {
 
+/// The table of the state that a part belongs to. The entries of large keys are stored under another name.
+std::string owning_table(const PartReference& part);
+
 /// The newest checkpoint of a directory or URL.
 struct OpenSavepoint {
   explicit OpenSavepoint(const std::string& location);

@@ -257,13 +257,12 @@ void Attempt::steer(const wire::Steer& steer, JsonOfBatch json) {
   for (const LiveOption& option : plan.live) {
     if (const auto text = steer.options.find(option.name); text != steer.options.end()) option.set(text->second);
   }
+  const Duration alignment_limit = effective_alignment_limit(plan.graph, Duration(static_cast<std::int64_t>(steer.alignment_limit_ms)));
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
     if (!tasks_[task]) continue;
     const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
     const std::string& head = plan.graph.nodes[vertex.nodes.front()].name;
-    message::Steer told{share_of_rate(steer.limits, head, vertex),
-                        effective_alignment_limit(plan.graph, Duration(static_cast<std::int64_t>(steer.alignment_limit_ms))),
-                        watched_outputs(plan, vertex, steer), json};
+    message::Steer told{share_of_rate(steer.limits, head, vertex), alignment_limit, watched_outputs(plan, vertex, steer), json};
     if (told.limit && steer.shares.contains(task)) *told.limit *= vertex.parallelism * steer.shares.at(task);
     supervisor_->send(tasks_[task], std::move(told));
   }

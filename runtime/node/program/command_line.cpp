@@ -201,9 +201,9 @@ void refuse_shared_directories(const RunOptions& run) {
 }
 
 /// A bare port is on loopback.
-Address port_address(const std::string& option, const std::string& text, std::uint16_t usual_port) {
+Address port_address(const std::string& option, const std::string& text, std::uint16_t example_port) {
   const bool is_port = text.find_first_not_of("0123456789") == std::string::npos;
-  return option_value(option, parse_address(is_port ? "127.0.0.1:" + text : text, usual_port));
+  return option_value(option, parse_address(is_port ? "127.0.0.1:" + text : text, example_port));
 }
 
 Address dashboard_address(const std::string& text, const std::optional<Address>& admin) {
