@@ -17,6 +17,18 @@
 using namespace weir;
 using namespace weir::testing;
 
+namespace {
+
+struct AnswerOnRetry {
+  std::set<std::int64_t> asked;
+  void operator()(std::int64_t n, const AsyncReply<std::int64_t>& reply) {
+    if (asked.insert(n).second) reply.fail("busy");
+    else reply(n);
+  }
+};
+
+}  // namespace
+
 TEST_CASE("records from several threads count once through exceptions, rescales and upgrades") {
   for (std::uint64_t seed = 1; seed <= effort(3, 40); ++seed) {
     CAPTURE(seed);
@@ -101,14 +113,10 @@ TEST_CASE("a stop waits for queued records and asynchronous calls") {
   for (const bool is_closed : {false, true}) {
     const Inlet<std::int64_t> inlet;
     std::int64_t sum = 0;
-    const auto answer_on_retry = [asked = std::set<std::int64_t>()](std::int64_t n, const AsyncReply<std::int64_t>& reply) mutable {
-      if (asked.insert(n).second) reply.fail("busy");
-      else reply(n);
-    };
     const auto build = [&](Pipeline& pipeline, const Options&) {
       pipeline.source("numbers", inlet)
           .rebalance()
-          .async<std::int64_t>("call", answer_on_retry, {.attempts = 2, .backoff = 30ms})
+          .async<std::int64_t>("call", AnswerOnRetry{}, {.attempts = 2, .backoff = 30ms})
           .sink("sum", Callback([&](std::int64_t n) { sum += n; }));
     };
     const auto job = Admin::start("calls", build, {.parallelism = 3, .arguments = {"--alignment-limit=1ms"}});
@@ -121,6 +129,28 @@ TEST_CASE("a stop waits for queued records and asynchronous calls") {
     job->stop();
     CHECK(sum == 500'500 + 2'001'000 + 5000);
   }
+}
+
+TEST_CASE("the checkpoints of a rescale make only processed records durable") {
+  std::atomic<std::uint64_t> processed = 0;
+  std::atomic<bool> was_early = false;
+  const Inlet<std::int64_t> inlet({.on_durable = [&](std::uint64_t durable) { was_early = was_early || durable > processed; }});
+  const auto build = [&](Pipeline& pipeline, const Options&) {
+    pipeline.source("numbers", inlet)
+        .rebalance()
+        .async<std::int64_t>("call", AnswerOnRetry{}, {.attempts = 2, .backoff = 30ms})
+        .sink("count", Callback([&](std::int64_t) { ++processed; }));
+  };
+  const auto job = Admin::start("calls", build, {.parallelism = 3});
+  const std::jthread producer([&](const std::stop_token& stop) {
+    for (std::int64_t n = 0; !stop.stop_requested(); ++n) {
+      while (n > static_cast<std::int64_t>(processed) + 500) std::this_thread::yield();
+      inlet.push(n);
+    }
+  });
+  for (const std::uint32_t parallelism : {2, 4}) CHECK(job->change({.parallelism = parallelism}).status == "done");
+  CHECK(inlet.durable() > 0);
+  CHECK(!was_early);
 }
 
 TEST_CASE("a function that pushes to its own inlet does not fail a stop") {

@@ -90,7 +90,10 @@ class Job final : private ChangeEnvironment {
     if (supervisor_.phase() == Phase::Ended) return replan.news.over(Error{"the job has ended"});
     if (replan.terms.fallbacks_known != fallbacks_) return replan.news.over(Error{"the job was rolled back to its old code first"});
     wanted_ = replan;
-    change_.begin({replan.terms.name, replan.code == PlanCode::New, replan.plan->options.drop_state != plan_->options.drop_state});
+    change_.begin({.name = replan.terms.name,
+                   .new_code = replan.code == PlanCode::New,
+                   .drops_state = replan.plan->options.drop_state != plan_->options.drop_state,
+                   .drains = has_pushed_input(plan_->graph)});
   }
   void on_withdraw(const message::WithdrawReplan& withdraw) {
     if (change_.stage() < Stage::Switching) change_.undo(withdraw.why, steady_now());

@@ -60,7 +60,7 @@ void ChangeDriver::hand_over(const Manifest* newest, ProcessingTime now) {
   supervisor_.set_followed(CheckpointCoordinator::Followed::Yes);
   if (hold() == 0) enter("copying");
   // Other code may have no use for records in flight, and a shadow must begin at the same row as the job.
-  const bool aligns = wanted_.new_code || wanted_.drops_state || wanted_.shadow;
+  const bool aligns = wanted_.new_code || wanted_.drops_state || wanted_.shadow || wanted_.drains;
   const Barrier::Mode of_round = aligns ? Barrier::Mode::Draining : Barrier::Mode::Switching;
   const bool is_ordinary = supervisor_.checkpoints().next_is_full() || handover_.is_copying();
   const Barrier::Mode of_switch = aligns ? Barrier::Mode::Aligned : Barrier::Mode::Switching;

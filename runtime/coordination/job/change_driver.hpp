@@ -42,6 +42,7 @@ struct WantedChange {
   bool drops_state = false;
   bool shadow = false;   // the first successors only run next to the job, to compare their output
   bool patient = false;  // keep waiting while checkpoints fail, instead of undoing the change
+  bool drains = false;   // no records may be stored in flight; see graph/pushed_input.hpp
 };
 
 class ChangeDriver {
