@@ -20,7 +20,7 @@ std::string record_schema(const ValueType& type, const std::string& name, std::s
     fields += fields.empty() ? R"({"name":)" : R"(,{"name":)";
     append_json_text(fields, field);
     fields += R"(,"type":)" + avro_schema_text(*part.type, std::string(name).append(".").append(field).append("_type"), name_field);
-    fields += part.type->kind == Kind::Optional ? R"(,"default":null})" : "}";  // so that registries allow such a field to be added
+    fields += part.type->is_nullable() ? R"(,"default":null})" : "}";  // so that registries allow such a field to be added
   }
   return named_type("record", name) + R"(,"fields":[)" + fields + "]}";
 }
@@ -53,7 +53,8 @@ std::string avro_schema_text(const ValueType& type, const std::string& name, std
       return R"({"type":"bytes","logicalType":"decimal","precision":)" + std::to_string(type.digits.precision) + R"(,"scale":)" +
              std::to_string(type.digits.scale) + "}";
     case Kind::Optional:
-      if (type.element->kind == Kind::Optional) throw PermanentFailure("Avro has no optional of an optional: " + name);
+      if (type.is_required) return avro_schema_text(*type.element, name, name_field);
+      if (type.element->is_nullable()) throw PermanentFailure("Avro has no optional of an optional: " + name);
       return R"(["null",)" + avro_schema_text(*type.element, name, name_field) + "]";
     case Kind::Map:
       if (type.element->parts[0].type->kind == Kind::Text)

@@ -123,8 +123,8 @@ class AvroPlanner {
   BodyWriter plan_entry(const AvroType& map, const ValueType& pair) const {
     AvroType text;
     text.kind = Written::String;
-    return [&pair, key = plan_plain(text, *pair.parts[0].type), write = plan(schema_[map.parts[0]], *pair.parts[1].type)](
-               std::string& out, const void* entry) {
+    return [&pair, key = plan(text, *pair.parts[0].type), write = plan(schema_[map.parts[0]], *pair.parts[1].type)](std::string& out,
+                                                                                                                    const void* entry) {
       key(out, pair.parts[0].of(entry));
       write(out, pair.parts[1].of(entry));
     };

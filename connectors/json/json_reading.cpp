@@ -72,7 +72,7 @@ struct StrictReading {
     type.clear(list);
     for (std::uint32_t element = at + 1, index = 0; element < document.node(at).next; element = document.node(element).next, ++index) {
       const std::string place = path + '[' + std::to_string(index) + ']';
-      const bool is_gap = type.element->kind == Kind::Optional && document.node(element).kind == JsonKind::Null;
+      const bool is_gap = type.element->is_nullable() && document.node(element).kind == JsonKind::Null;
       if (!type.add(list, [&](void* item) { return is_gap || read(element, *type.element, item, place); })) return false;
     }
     return true;

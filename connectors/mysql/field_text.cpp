@@ -87,7 +87,7 @@ class FieldParser {
     };
     std::optional<std::string> wrong;
     if (type.kind == Kind::Optional) {
-      if (text == "null" && !is_plain(type) && !is_byte_list(*type.element)) type.clear(value);  // in JSON
+      if (text == "null" && type.is_nullable() && !is_plain(type) && !is_byte_list(*type.element)) type.clear(value);  // in JSON
       else type.add(value, [&](void* present) { return !(wrong = read(text, *type.element, present)); });
     } else if (type.kind == Kind::Text) {
       if (!is_utf8(text)) return "is not UTF-8; read it as bytes: " + quoted_excerpt(text);

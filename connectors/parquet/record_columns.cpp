@@ -34,6 +34,7 @@ ParquetType parquet_type(const ValueType& type) {
 }
 
 ParquetField parquet_field(const std::string& name, const ValueType& type) {
+  if (type.is_required) return parquet_field(name, *type.element);
   if (type.kind == Kind::Optional) {
     ParquetField field = parquet_field(name, *type.element);
     if (std::exchange(field.nullable, true)) throw PermanentFailure("Parquet cannot hold '" + name + "', an optional of an optional");

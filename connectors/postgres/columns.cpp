@@ -193,7 +193,7 @@ std::optional<std::string> TupleParser::read(std::string_view text, const ValueT
   const auto misfit = [&] { return " (" + std::string(name_of(type.kind)) + "): " + quoted_excerpt(text); };
   if (type.kind == Kind::Optional) {
     std::optional<std::string> wrong;
-    if (text == "null" && !is_plain(type)) type.clear(value);  // JSON's
+    if (text == "null" && type.is_nullable() && !is_plain(type)) type.clear(value);  // JSON's
     else type.add(value, [&](void* present) { return !(wrong = read(text, *type.element, present)); });
     return wrong;
   }
@@ -217,7 +217,7 @@ std::optional<std::string> TupleParser::read_array(std::string_view text, const 
   list.clear(value);
   std::optional<std::string> wrong;
   for (const std::optional<std::string>& item : *items) {
-    if (!item && list.element->kind != Kind::Optional) return ": an element is NULL; " + term::kNullableElements.text();
+    if (!item && !list.element->is_nullable()) return ": an element is NULL; " + term::kNullableElements.text();
     if (!list.add(value, [&](void* element) { return !item || !(wrong = read(*item, *list.element, element)); })) break;
   }
   return wrong;

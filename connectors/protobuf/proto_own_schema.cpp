@@ -47,6 +47,7 @@ class ProtoText {
 
   /// A value that is no record becomes the field `value`.
   std::string message(const ValueType& type, const std::string& name, const std::string& indent) {
+    if (type.is_required) return message(*type.element, name, indent);
     Scope scope{indent + "  "};
     std::string fields;
     int number = 0;
@@ -72,6 +73,7 @@ class ProtoText {
   };
 
   std::string field_type(const ValueType& type, const std::string& name, Scope& scope) {
+    if (type.is_required) return field_type(*type.element, name, scope);
     if (type.kind == Kind::Optional) return "optional " + item_type(*type.element, name, scope);
     if (sort_of(type) == ValueSort::Bytes || (type.kind != Kind::List && type.kind != Kind::Map)) return item_type(type, name, scope);
     const ValueSort key = type.kind == Kind::Map ? sort_of(*type.element->parts[0].type) : ValueSort::Other;
@@ -82,6 +84,7 @@ class ProtoText {
   }
 
   std::string item_type(const ValueType& type, const std::string& name, Scope& scope) {
+    if (type.is_required) return item_type(*type.element, name, scope);
     if (!type.symbols.empty()) {
       scope.types += enum_text(type, name, scope.indent);
       return name;

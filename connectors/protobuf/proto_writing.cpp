@@ -144,12 +144,19 @@ Fill known_fill(Known known, const ValueType& type) {
   return [&type, known](pb::Message& message, const void* value) { set_time(message, known, ticks_of(type, value, 1)); };
 }
 
+Fill fill_if_present(const ValueType& optional, Fill fill) {
+  return [&optional, fill = std::move(fill)](pb::Message& message, const void* value) {
+    optional.each(value, [&](const void* present) { fill(message, present); });
+  };
+}
+
 /// Makes fills; see proto_writer().
 class ProtoPlanner {
  public:
   explicit ProtoPlanner(const SchemaOptions& options) : options_(options) {}
 
   Fill message_fill(const pb::Descriptor& written, const ValueType& type, int wrappers = 0) const {
+    if (type.is_required) return fill_if_present(type, message_fill(written, *type.element, wrappers));
     if (type.kind == Kind::Record || type.kind == Kind::Tuple) return record_fill(written, type);
     if (Fill fill = known_fill(known_as(written), type)) return fill;
     if (written.field_count() == 1 && wrappers < kMostWrappers) return field_fill(*written.field(0), type, wrappers + 1);
@@ -177,11 +184,7 @@ class ProtoPlanner {
   }
 
   Fill field_fill(const Field& field, const ValueType& type, int wrappers) const {
-    if (type.kind == Kind::Optional) {
-      return [&type, fill = field_fill(field, *type.element, wrappers)](pb::Message& message, const void* value) {
-        type.each(value, [&](const void* present) { fill(message, present); });
-      };
-    }
+    if (type.kind == Kind::Optional) return fill_if_present(type, field_fill(field, *type.element, wrappers));
     if (field.is_repeated()) {
       if (type.kind != Kind::List && type.kind != Kind::Map)
         throw PermanentFailure(std::string(name_of(type.kind)) + " cannot be written as a repeated field");
@@ -198,6 +201,7 @@ class ProtoPlanner {
   }
 
   Fill item_fill(const Field& field, const ValueType& type, int wrappers) const {
+    if (type.is_required) return fill_if_present(type, item_fill(field, *type.element, wrappers));
     if (field.cpp_type() != Field::CPPTYPE_MESSAGE) return plain_fill(field, type);
     if (const std::string undefined = undefined_type_of(field); !undefined.empty())
       throw PermanentFailure("the schema neither defines its type nor refers to it: " + undefined);

@@ -45,7 +45,7 @@ class FieldStager {
 
 /// Redis has neither entries nor hashes without a field.
 void require_fields(const ValueType& type, const std::string& advice) {
-  if (type.kind != Kind::Record || std::ranges::all_of(type.parts, [](const ValuePart& part) { return part.type->kind == Kind::Optional; }))
+  if (type.kind != Kind::Record || std::ranges::all_of(type.parts, [](const ValuePart& part) { return part.type->is_nullable(); }))
     throw PermanentFailure("Redis: the records need a named field that is not optional; " + advice);
 }
 

@@ -147,13 +147,13 @@ class StreamInput final : public QueueInput {
 
   QueueMessage message_of(const Reply& fields) const {
     QueueMessage message{.bytes = {}, .topic = options_.stream, .place = place()};
-    const auto value_of = [&](std::string_view name, Kind kind) {
+    const auto value_of = [&](std::string_view name, const ValueType& type) {
       const Reply* value = fields.find(name);
-      if (value == nullptr && kind != Kind::Optional) message.problem = "the entry has no field " + quoted_excerpt(name);
+      if (value == nullptr && !type.is_nullable()) message.problem = "the entry has no field " + quoted_excerpt(name);
       return value;
     };
     if (!options_.field.empty()) {
-      if (const Reply* value = value_of(options_.field, Kind::Text)) message.bytes = value->text;
+      if (const Reply* value = value_of(options_.field, value_type<std::string>())) message.bytes = value->text;
       return message;
     }
     if (!record_) {
@@ -163,8 +163,8 @@ class StreamInput final : public QueueInput {
     // Fields are text without types, as the columns of CSV are, so they become a row of CSV.
     for (const ValuePart& part : record_->parts) {
       if (&part != &record_->parts.front()) message.bytes += ',';
-      const Reply* value = value_of(name_in(fields, part), part.type->kind);
-      const bool is_null_if_empty = part.type->kind == Kind::Optional && part.type->element->kind != Kind::Text;
+      const Reply* value = value_of(name_in(fields, part), *part.type);
+      const bool is_null_if_empty = part.type->is_nullable() && part.type->element->kind != Kind::Text;
       if (value == nullptr || (is_null_if_empty && value->text.empty())) continue;
       message.bytes += '"';
       for (const char byte : value->text) message.bytes.append(byte == '"' ? 2 : 1, byte);

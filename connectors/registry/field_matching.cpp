@@ -96,7 +96,7 @@ std::string_view name_in(const ValuePart& part, const void* record) {
 }
 
 const ValuePart* choice_for(std::string_view branch, const ValueType& record, std::string_view name_field) {
-  const auto may_be_absent = [&](const ValuePart& part) { return part.type->kind == Kind::Optional || is_name_field(part, name_field); };
+  const auto may_be_absent = [&](const ValuePart& part) { return part.type->is_nullable() || is_name_field(part, name_field); };
   if (record.kind != Kind::Record || !std::ranges::all_of(record.parts, may_be_absent)) return nullptr;
   for (const std::string_view name : {branch, branch.substr(branch.rfind('.') + 1)}) {
     const auto is_named = [&](const ValuePart& part) {

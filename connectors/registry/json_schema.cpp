@@ -85,7 +85,9 @@ std::string json_keywords(const ValueType& type, std::string_view name_field) {
     case Kind::Time:
     case Kind::Timestamp: return R"("type":"string","format":"date-time")";
     case Kind::Date: return R"("type":"string","format":"date")";
-    case Kind::Optional: return R"("anyOf":[{"type":"null"},{)" + json_keywords(*type.element, name_field) + "}]";
+    case Kind::Optional:
+      if (type.is_required) return json_keywords(*type.element, name_field);
+      return R"("anyOf":[{"type":"null"},{)" + json_keywords(*type.element, name_field) + "}]";
     case Kind::Map:
       if (type.element->parts[0].type->kind == Kind::Text)
         return R"("type":"object","additionalProperties":{)" + json_keywords(*type.element->parts[1].type, name_field) + "}";

@@ -23,8 +23,9 @@ struct Package {
   std::vector<std::uint8_t> seal;
   std::vector<std::optional<Place>> route;
   std::map<std::string, std::int64_t> counts;
+  std::array<std::chrono::year_month_day, 2> window{};
 };
-WEIR_RECORD(Package, id, paid, size, price, at, day, seal, route, counts);
+WEIR_RECORD(Package, id, paid, size, price, at, day, seal, route, counts, window);
 
 /// A program's own sink that delegates to a lake sink.
 struct WrappedTable {

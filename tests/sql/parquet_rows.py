@@ -113,6 +113,7 @@ class ParquetTest(ScriptTest):
                 "seal": [b"\xff\0", b""],
                 "route": pa.array([[{"x": 1.5, "name": "Oslo"}, None, {"x": 0, "name": None}], []], pa.list_(place)),
                 "counts": pa.array([[], [("a", 1), ("b", 2)]], pa.map_(pa.string(), pa.int64())),
+                "window": [[date(2024, 2, 29), date(2024, 3, 1)], [date.min, date.max]],
             }
         )
         self.write("given", given.append_column("unread", [[1, 2]]))

@@ -5,6 +5,7 @@
 #include <weir/avro/avro_writing.hpp>
 
 #include "registry/bodies.hpp"
+#include "support/converted_record.hpp"
 #include "support/seeds.hpp"
 
 using namespace weir;
@@ -251,4 +252,14 @@ TEST_CASE("damaged schemas with defaults and logical types are written by, read 
   }
   CHECK(good > 300);
   CHECK(good < 2'700);
+}
+
+TEST_CASE("converted fields have the Avro schema and values of their encodings") {
+  const RegisteredSchema schema{avro_schema_text(value_type<Holding>(), "Holding")};
+  CHECK(schema.text == avro_schema_text(value_type<EncodedHolding>(), "Holding"));
+  const std::string body = kAvro.write(schema, holding("A"));
+  CHECK(kAvro.read<Holding>(schema, body) == as_json(holding("A")));
+  CHECK(kAvro.read<EncodedHolding>(schema, body) == as_json(holding("A")));
+  const RegisteredSchema map{R"({"type":"map","values":"int"})"};
+  CHECK(kAvro.write(map, std::map<Isin, int>{{{"A"}, 1}}) == kAvro.write(map, std::map<std::string, int>{{"A", 1}}));
 }

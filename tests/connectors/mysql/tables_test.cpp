@@ -8,6 +8,7 @@
 #include <weir/weir.hpp>
 
 #include "mysql/test_server.hpp"
+#include "support/converted_record.hpp"
 
 namespace weir::testing::mysql_tables {
 
@@ -55,6 +56,22 @@ TEST_CASE("changes are written to MySQL, and queried and looked up again") {
       [](const Item& item) { return std::tuple(item.word, item.took); }, [](const Item&, const Item* row) { return row ? *row : Item{}; });
   call(large, Reply{&found});
   CHECK(found.get_future().get() == large);
+}
+
+TEST_CASE("converted fields are keys and values in MySQL") {
+  const MySqlServer server = test_mysql().server();
+  test_mysql().ask(
+      "CREATE TABLE holdings (isin char(12), parent char(12), hedge text, peers json, bounds json, at datetime, day date, "
+      "PRIMARY KEY (isin, parent))");
+  const std::vector<Change<Holding>> changes{{{}, holding("A")}, {{}, holding("B")}, {holding("A"), holding("C")}};
+  Pipeline writing("write");
+  writing.source("changes", collection(changes))
+      .sink("table", MySqlTable{.server = server, .table = "holdings", .key = {"isin", "parent"}});
+  writing.run();
+  Pipeline reading("read");
+  const auto read = collect(reading.source("rows", MySqlQuery<Holding>{.server = server, .query = "SELECT * FROM holdings ORDER BY isin"}));
+  reading.run();
+  CHECK((read.records() == std::vector{holding("B"), holding("C")}));
 }
 
 /// Two sinks in one session, of which the first refers to the second by a foreign key.

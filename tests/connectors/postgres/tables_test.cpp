@@ -7,6 +7,7 @@
 #include "contract/failure_of.hpp"
 #include "contract/relay.hpp"
 #include "postgres/database.hpp"
+#include "support/converted_record.hpp"
 #include "support/task_harness.hpp"
 
 using namespace weir;
@@ -198,4 +199,16 @@ TEST_CASE("a lookup keeps the rows that were used last, and waits for a server t
   CHECK(sums.answer() == 20);
   CHECK_THROWS_WITH(sums("c"), doctest::Contains("table 'shops', key 'c': several rows have this key"));
   CHECK_THROWS_WITH(Sums({.table = "shops", .key = "id"})("a"), doctest::Contains("'shops' has no column 'id'"));
+}
+
+TEST_CASE("converted fields are keys and values in PostgreSQL, and do not accept NULL") {
+  database().ask(
+      "CREATE TABLE holdings (isin text, parent text, hedge text, peers text[], bounds float8[], at timestamptz, day date, "
+      "PRIMARY KEY (isin, parent))");
+  write<Change<Holding>>({{{}, holding("A")}, {{}, holding("B")}, {holding("A"), holding("C")}},
+                         {.table = "holdings", .key = {"isin", "parent"}});
+  const PostgresQuery<Holding> query{.query = "SELECT * FROM holdings ORDER BY isin"};
+  CHECK((read(query) == std::vector{holding("B"), holding("C")}));
+  database().ask("UPDATE holdings SET peers = '{X,NULL}'");
+  CHECK_THROWS_WITH(read(query), doctest::Contains("an element is NULL"));
 }

@@ -6,6 +6,7 @@
 #include <weir/protobuf/proto_writing.hpp>
 
 #include "registry/bodies.hpp"
+#include "support/converted_record.hpp"
 #include "support/seeds.hpp"
 
 using namespace weir;
@@ -235,4 +236,12 @@ TEST_CASE("damaged schemas and messages are read, written by, or refused") {
   }
   CHECK(good > 150);
   CHECK(good < 1'350);
+}
+
+TEST_CASE("converted fields have the Protobuf schema and values of their encodings") {
+  const RegisteredSchema schema{proto_schema_text(value_type<Holding>(), {})};
+  CHECK(schema.text == proto_schema_text(value_type<EncodedHolding>(), {}));
+  const std::string body = kProto.write(schema, holding("A"));
+  CHECK(kProto.read<Holding>(schema, body) == as_json(holding("A")));
+  CHECK(kProto.read<EncodedHolding>(schema, body) == as_json(holding("A")));
 }
