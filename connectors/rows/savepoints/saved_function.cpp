@@ -8,6 +8,7 @@
 #include <weir/state/annotations.hpp>
 #include <weir/state/overflow_entries.hpp>
 #include <weir/state/overflow_rows.hpp>
+#include <weir/state/stored_scalars.hpp>
 #include <weir/tables/stored_values.hpp>
 
 namespace weir::rows {

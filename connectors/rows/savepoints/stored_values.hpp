@@ -14,7 +14,5 @@ DataType stored_type_of(const Schema& schema);
 void append_stored_value(const Schema& schema, Cursors& in, std::size_t at, Vector& out);
 /// Consumes a key in the encoding of state/state_key.hpp.
 void append_stored_key(const Schema& schema, std::string_view& bytes, Vector& out);
-/// Returns what position_of() in state/entry_position.hpp gives the next value. Other types get bytes that identify the value.
-std::string stored_position(const Schema& schema, Cursors& in, std::size_t at);
 
 }  // namespace weir::rows

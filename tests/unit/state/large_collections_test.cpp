@@ -1,5 +1,6 @@
 #include <weir/state/keyed_state.hpp>
 
+#include <cmath>
 #include <deque>
 #include <limits>
 #include <map>
@@ -11,6 +12,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/state/large_tables.hpp>
 #include <weir/state/overflow_rows.hpp>
+#include <weir/state/stored_scalars.hpp>
 #include <weir/testing/memory_disk.hpp>
 
 #include "support/effort.hpp"
@@ -333,9 +335,19 @@ TEST_CASE("large maps with text keys of any length match standard containers thr
 }
 
 template <class K>
+std::string position_from_schema(const K& key) {
+  Columns block(Codec<K>::columns);
+  Codec<K>::write(block, 0, key);
+  const Schema schema = Codec<K>::schema();
+  Cursors in(block, bind(schema, schema).or_throw());
+  return stored_position(schema, in, 0);
+}
+
+template <class K>
 void check_positions(const std::vector<K>& keys) {
   static_assert(has_position<K>());
   for (const K& one : keys) {
+    CHECK(position_from_schema(one) == position_of(one));
     for (const K& other : keys) {
       CHECK((position_of(one) < position_of(other)) == key_before(one, other));
       CHECK(position_of(one).starts_with(position_of(other)) == keys_equal(one, other));
@@ -372,11 +384,33 @@ TEST_CASE("positions sort as their keys do, and stay the same when a key is wide
   std::vector<Decimal<9, 2>> decimals;
   for (const int units : {-150, -100, -99, -1, 0, 1, 99, 100, 150}) decimals.push_back(Decimal<9, 2>::from_units(units));
   check_positions(decimals);
+  check_positions<std::pair<float, Timestamp>>({{1.5F, Timestamp::from_nanos(-1)}, {std::nanf(""), Timestamp::from_nanos(1'000'001)}});
+  check_positions<std::pair<TimeOfDay, Duration>>({{{1}, -1ms}, {{0}, 1ms}});
 
   CHECK(position_of(std::uint8_t{200}) == position_of(int64_t{200}));
   CHECK(position_of(1.5F) == position_of(1.5));
   CHECK(position_of(Decimal<9, 2>::from_units(-150)) == position_of(Decimal<30, 4>::from_units(-15'000)));
   static_assert(!has_position<Item>() && !has_position<std::pair<int, Reversed>>());
+}
+
+TEST_CASE("key bytes are decoded by their schema") {
+  using Cents = Decimal<9, 2>;
+  std::string bytes;
+  append_key(bytes, std::tuple(std::string("a\0", 2), -1.5F, std::int8_t{-3}, UINT64_MAX, Cents::from_units(-150),
+                               Timestamp::from_nanos(-1), Date{-5}, std::optional<int>(), std::vector{300}));
+  std::string_view unread = bytes;
+  const KeyScalars key{unread};
+  CHECK(key.text(0) == std::string("a\0", 2));
+  CHECK(key.real(Codec<float>::schema(), 0) == -1.5);
+  CHECK((key.integer(Codec<std::int8_t>::schema(), 0) == -3));
+  CHECK((key.integer(Codec<std::uint64_t>::schema(), 0) == UINT64_MAX));
+  CHECK((key.integer(Codec<Cents>::schema(), 0) == -150));
+  CHECK((key.integer(Codec<Timestamp>::schema(), 0) == -1));
+  CHECK((key.integer(Codec<Date>::schema(), 0) == -5));
+  CHECK((key.integer(Codec<std::optional<int>>::schema(), 0) == 0));
+  CHECK((key.integer(Codec<std::vector<int>>::schema(), 0) == 1));
+  CHECK_THROWS_WITH(key.integer(Codec<std::int8_t>::schema(), 0), "the primary key's type cannot hold the key 300");
+  CHECK(unread.empty());
 }
 
 TEST_CASE("only a visitor that takes copies lets the entries of a large key go") {
