@@ -1,6 +1,7 @@
 """The release check records, resumes and reports correctly. A real ctest runs a few shell commands as its tests."""
 
 import re
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -85,6 +86,20 @@ class ReleaseCheck(unittest.TestCase):
         (self.folder / "repaired").touch()
         self.assertEqual(self.check(), (["last", "prepare"], "passed"))
         self.assertEqual(self.check(), ([], "passed"))
+
+
+class Sanitizers(unittest.TestCase):
+    def test_a_report_of_any_process_fails_its_test(self):
+        program = Path(self.enterContext(tempfile.TemporaryDirectory())) / "faults"
+        source = (
+            "int main(int n, char**) { if (n == 1) return 0; if (n == 2) return 2147483647 + n; int* p = new int; delete p; return *p; }"
+        )
+        subprocess.run(["g++", "-fsanitize=address,undefined", "-w", "-xc++", "-", "-o", program], input=source, text=True, check=True)
+        watch = Path(__file__).parent / "support/sanitizers/watch"
+        for arguments, status, report in ("", 77, "^$"), ("1", 1, "UndefinedBehaviorSanitizer"), ("1 2", 1, "heap-use-after-free"):
+            done = subprocess.run([watch, "sh", "-c", f"{program} {arguments}; exit 77"], capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, status)
+            self.assertRegex(done.stdout, report)
 
 
 if __name__ == "__main__":
