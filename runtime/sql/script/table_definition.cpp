@@ -16,6 +16,13 @@ using ColumnKind = syntax::Column::Kind;
 /// The limit keeps the checks of a table fast.
 constexpr std::size_t kMostTableColumns = 4096;
 
+/// The literal '' has the type CHAR(0), which cannot be declared. A column of CHAR(1) would pad it with a space.
+rows::DataType with_empty_chars_as_varchar(rows::DataType type) {
+  if (type.id == rows::TypeId::Char && type.precision == 0) type.id = rows::TypeId::VarChar;
+  for (rows::Field& field : type.fields) field.type = with_empty_chars_as_varchar(std::move(field.type));
+  return type;
+}
+
 syntax::Column* find_defined_column(TableDefinition& table, const std::string& name) {
   const auto found = std::ranges::find_if(table.columns, [&](const syntax::Column& column) { return column.name.text == name; });
   return found == table.columns.end() ? nullptr : &*found;
@@ -221,7 +228,7 @@ TableDefinition definition_of_query(const syntax::Statement& create, const std::
   for (const DescribedColumn& result : results) {
     if (result.type.id == rows::TypeId::Null)
       throw SqlError(location, "the column '" + result.name + "' has no type; write CAST(NULL AS type)");
-    of_query.columns.push_back({.name = {result.name, location}, .type = name_of_type(result.type, location)});
+    of_query.columns.push_back({.name = {result.name, location}, .type = name_of_type(with_empty_chars_as_varchar(result.type), location)});
   }
   refuse_too_many_columns(of_query);
   TableDefinition table = create.table;
