@@ -73,15 +73,33 @@ Build with_cpp_functions(const Build& build) {
 }
 
 /// Without a file, generated rows become records first, so they cross the bridge three times.
+weir::Stream<Bid> typed_results(weir::Pipeline& pipeline, weir::Sql& sql, const std::string& file, const std::string& query) {
+  if (file.empty()) sql.execute(kGenerated);
+  const auto bids =
+      file.empty()
+          ? sql.query<Bid>("typed", "SELECT * FROM source", {.event_time = "ts"})
+          : pipeline.source("json", weir::JsonLines<Bid>{.path = file}).event_time(&Bid::ts, {.out_of_orderness = std::chrono::seconds(4)});
+  sql.table("bids", bids, {.event_time = "ts"});
+  return sql.query<Bid>("results", query);
+}
+
 Build across_bridge(const std::string& file, const std::string& query) {
-  return [=](weir::Pipeline& pipeline, weir::Sql& sql) {
-    if (file.empty()) sql.execute(kGenerated);
-    const auto bids = file.empty() ? sql.query<Bid>("typed", "SELECT * FROM source", {.event_time = "ts"})
-                                   : pipeline.source("json", weir::JsonLines<Bid>{.path = file})
-                                         .event_time(&Bid::ts, {.out_of_orderness = std::chrono::seconds(4)});
-    sql.table("bids", bids, {.event_time = "ts"});
-    sql.query<Bid>("results", query).sink("discard", weir::Blackhole{});
+  return [=](weir::Pipeline& pipeline, weir::Sql& sql) { typed_results(pipeline, sql, file, query).sink("discard", weir::Blackhole{}); };
+}
+
+/// FlinkBridge.java must print the same.
+void print_checksum(const std::string& file, const std::string& query) {
+  std::size_t rows = 0;
+  std::size_t checksum = 0;
+  const auto add = [&](const Bid& bid) {
+    ++rows;
+    checksum += static_cast<std::size_t>(bid.auction) * (bid.bidder + bid.ts.ms) * (bid.price + 1) + bid.extra.size();
+    return false;
   };
+  cpu_seconds(with_cpp_functions([&](weir::Pipeline& pipeline, weir::Sql& sql) {
+    typed_results(pipeline, sql, file, query).filter(add).sink("discard", weir::Blackhole{});
+  }));
+  std::printf("%zu rows, checksum %zx\n", rows, checksum);
 }
 
 }  // namespace
@@ -89,7 +107,8 @@ Build across_bridge(const std::string& file, const std::string& query) {
 int main(int argc, char** argv) {
   const std::string file = std::filesystem::absolute(argc > 1 ? argv[1] : ".") / "bids";
   const std::size_t rounds = argc > 2 ? std::stoul(argv[2]) : 7;
-  const std::string in_file = " WITH ('connector' = 'filesystem', 'format' = 'json', 'path' = '" + file + "')";
+  const std::string in_file =
+      " WITH ('connector' = 'filesystem', 'format' = 'json', 'sink.rolling-policy.file-size' = '10GB', 'path' = '" + file + "')";
   if (!std::filesystem::exists(file))
     cpu_seconds(
         [&](weir::Pipeline&, weir::Sql& sql) { sql.execute(kGenerated + ("CREATE TABLE file" + in_file) + " AS SELECT * FROM source"); });
@@ -97,6 +116,7 @@ int main(int argc, char** argv) {
       "CREATE TABLE source (auction BIGINT, bidder BIGINT, price BIGINT, ts TIMESTAMP(3), extra STRING, WATERMARK FOR ts AS ts - INTERVAL "
       "'4' SECOND)" +
       in_file + ";";
+  for (const char* query : {kQ1, kQ5, kQ1Call, kQ14}) print_checksum(file, query);
   for (const bool is_json : {true, false}) {
     const std::string input = is_json ? "JSON, " : "generated, ";
     const std::string source = is_json ? json : kGenerated;
