@@ -4,7 +4,9 @@
 import json
 import os
 import sqlite3
+import subprocess
 import unittest
+from pathlib import Path
 from unittest import mock
 
 import harness
@@ -57,6 +59,41 @@ class UpgradeTest(BackfillTest):
     def tearDown(self):
         for process in self.started:
             self.assertNotRegex(harness.printed_by(process), "invalid message|a message was dropped")
+
+
+class Bundles(UpgradeTest):
+    def test_a_bundle_is_named_beforehand_and_continues_when_it_is_rebuilt(self):
+        old, new = (Path(binary).resolve().parents[1] / "lib/jobs/monitoring.so" for binary in (PREVIOUS, CURRENT))
+        if not old.exists():
+            self.skipTest("the previous release was built without monitoring_bundle")
+        output = self.folder / "windows.csv"
+
+        def windows():
+            return output.read_text().splitlines() if output.exists() else []
+
+        def await_more_windows():
+            before = windows()
+            self.wait_until(lambda: len(windows()) > len(before) + 2, "more windows")
+            self.assertEqual(windows()[: len(before)], before)
+
+        with previous_release():
+            self.start_nodes(2)
+            self.weir("submit", old, *(f"--set={option}" for option in (f"output={output}", "interval=20ms", "cpu-window=100ms")))
+        await_more_windows()
+        self.assertIn("monitoring", self.weir("node", "--data", "n0", "--check-bundles", status=1))
+        (self.folder / "weir.toml").write_text(f'data = "{self.folder}/n0"\n')
+        environment = {"PATH": f"{Path(PREVIOUS).parent}:/usr/bin:/bin", "WEIR_NODE_CONFIG": self.folder / "weir.toml"}
+        command = [Path(__file__).resolve().parents[2] / "deploy/debian/preinst", "upgrade", "", self.weir("version").split()[1]]
+        refused = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+        self.assertEqual((refused.returncode, refused.stderr.count("monitoring, built for")), (1, 1), refused.stderr)
+
+        self.upgrade_node(1)
+        await_more_windows()
+        self.weir("upgrade", "monitoring", new, "--node", self.environment["WEIR_NODE"].split(",")[1])
+        self.upgrade_node(0)
+        await_more_windows()
+        self.weir("stop", "monitoring")
+        self.assertCountEqual(written := windows(), set(written))
 
 
 class Jobs(UpgradeTest):
