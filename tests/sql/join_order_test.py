@@ -18,6 +18,7 @@ from run import SECONDS
 KEPT = Path(__file__).resolve().parents[1] / "compat/sql-joins-0.15"
 BATCH = "SET 'execution.runtime-mode' = 'batch';\n"
 SLOWLY = "SET 'weir.source.rows-per-second' = '20';\n"
+VERY_SLOWLY = "SET 'weir.source.rows-per-second' = '1';\n"  # the job outlasts its upgrades on a slow machine
 AS_WRITTEN = "SET 'table.optimizer.join-reorder-enabled' = 'false';\n"
 
 SIZES = {"pupils": 400, "courses": 300, "enrolments": 500}
@@ -151,11 +152,11 @@ class Cluster(ClusterTest):
 
     def test_upgrades_and_savepoints_keep_the_order(self):
         self.start_nodes(2)
-        self.weir("submit", self.script_file(SLOWLY + BATCH, SIZES), "--parallelism=3")
+        self.weir("submit", self.script_file(VERY_SLOWLY + BATCH, SIZES), "--parallelism=3")
         chosen = self.stored_plan()
         self.assertRegex(chosen, r"^batch;\d+=")
         self.wait_until(lambda: self.job("job")["status"] == "running", "the job")
-        self.weir("upgrade", "job", self.script_file(SLOWLY + BATCH, GROWN), "--probation=0s")
+        self.weir("upgrade", "job", self.script_file(VERY_SLOWLY + BATCH, GROWN), "--probation=0s")
         self.assertEqual(self.stored_plan(), chosen)
         self.wait_for_checkpoint()
         job = json.loads(self.weir("submit", self.script_file(BATCH, GROWN), "--from-savepoint", str(self.folder / "saved"), "--json"))
@@ -166,7 +167,7 @@ class Cluster(ClusterTest):
         (self.folder / "saved").mkdir()
         (self.folder / "saved/data.mdb").write_bytes(gzip.decompress((KEPT / "batch.mdb.gz").read_bytes()))
         self.start_nodes(1)
-        self.weir("submit", self.script_file(SLOWLY + BATCH, SIZES), "--from-savepoint", str(self.folder / "saved"))
+        self.weir("submit", self.script_file(VERY_SLOWLY + BATCH, SIZES), "--from-savepoint", str(self.folder / "saved"))
         self.assertIsNone(self.stored_plan())  # as for a job that the cluster ran before its nodes were upgraded
         self.wait_until(lambda: self.job("job")["status"] == "running", "the job")
         self.weir("upgrade", "job", self.script_file(BATCH, GROWN), "--detach")
