@@ -138,6 +138,7 @@ class Embedded(IngestTest):
         self.assertEqual([self.post("5\r\n6")[0] for _ in range(2)], [200, 200])
         self.stop_with([1, 2, 4, 5, 5, 6, 6] + [3] * 2**17)
 
+    @unittest.skipIf(is_sanitized(), "a sanitizer exceeds any memory limit, and the request's timeout")
     def test_sparse_rows_take_bounded_memory(self):
         names = [f"c{i}" for i in range(200)]
         script = SCRIPT.format(format="json", path=self.folder / "counts").replace("1 MB", "4 MB")
