@@ -36,20 +36,24 @@ def check_order_through_kills(test, place, rows):
         INSERT INTO copied SELECT id, v FROM t;"""
     options = ["--quiet", "--state-dir=state", "--checkpoint-interval=20ms"]
 
-    def written(keys=range(KEYS)):
+    def written_by_key():
         """Returns the value of each insertion and update, which is its position in the changelog."""
         changes = [json.loads(line) for file in test.folder.glob("out/part-*") for line in file.read_text().splitlines()]
-        return sorted(change["after"]["v"] for change in changes if change["after"] and change["after"]["id"] in keys)
+        new_rows = [change["after"] for change in changes if change["after"]]
+        return {key: sorted(row["v"] for row in new_rows if row["id"] == key) for key in range(KEYS)}
+
+    def written():
+        return sorted(value for values in written_by_key().values() for value in values)
 
     for parallelism, files, words in [(3, 1, []), (2, 3, ["--resume"])]:
         paced = "SET 'weir.source.rows-per-second' = '1000';" + script
         job = test.start("sql", "-e", paced, *options, f"--parallelism={parallelism}", *words)
         test.wait_for(job, lambda files=files: max(written(), default=0) > files * CHANGES_PER_FILE, f"{files} files")
         test.kill(job)
-    published = {key: written([key]) for key in range(KEYS)}  # the kill may fall between the commits of two sink tasks
+    published = written_by_key()  # the kill may fall between the commits of two sink tasks
     test.weir("sql", "-e", script, *options, "--parallelism=4", "--resume")
     test.assertEqual(written(), sorted(set(written())))
-    test.assertEqual({key: written([key])[: len(values)] for key, values in published.items()}, published)
+    test.assertEqual({key: values[: len(published[key])] for key, values in written_by_key().items()}, published)
     current = Counter({row: count for (_, row), count in rows_in(test.folder / "out").items() if count})
     test.assertEqual(current, Counter(text_of(row) for row, _ in rows.values()))
 
