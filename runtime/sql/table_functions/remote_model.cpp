@@ -93,7 +93,9 @@ void check_remote_model(const CatalogEntry& model) {
 RelationPtr bind_remote_prediction(FunctionCall& call, const CatalogEntryPtr& model, const std::vector<std::string>& names) {
   if (const syntax::Expr* versions = call.argument("versions")) throw SqlError(versions->location, "a remote model has no versions");
   if (!call.keys().empty()) throw SqlError(call.location(), "ML_PREDICT has no keyed state, so it does not take PARTITION BY");
-  ServerCall remote{"predict " + model->short_name(), open_remote_model(call, model), {{0}, {}}, bind_model_text(call), {}, names};
+  // If a later initializer throws, g++ 12 destroys the members of a nested aggregate twice.
+  rows::LookupPlan lookup{{0}, {}};
+  ServerCall remote{"predict " + model->short_name(), open_remote_model(call, model), std::move(lookup), bind_model_text(call), {}, names};
   remote.limits = kModelLimits;
   for (std::uint32_t output = 0; output < names.size(); ++output) {
     remote.lookup.columns.push_back({output + 1});
