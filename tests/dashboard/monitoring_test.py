@@ -10,6 +10,7 @@ from collections import defaultdict
 from pathlib import Path
 
 from cluster import SECONDS
+from harness import is_sanitized
 from troubles import SIDE_BY_SIDE, Stage
 
 MONITORING = Path(__file__).resolve().parents[2] / "deploy/monitoring"
@@ -55,6 +56,8 @@ class Monitoring(unittest.TestCase):
         missing = wanted_labels()
         self.assertIn("state", missing["weir_task_time_seconds_total"])
         self.assertIn("cause", missing["weir_node_problem"])
+        if is_sanitized():  # its shadow memory exceeds any limit, so workers get none
+            del missing["weir_worker_memory_limit_bytes"]
         deadline = time.monotonic() + SECONDS
         while missing and time.monotonic() < deadline:
             served = served_labels(stage.request("GET", "/metrics", node=1).body.decode())

@@ -26,7 +26,7 @@ discard = ctypes.CDLL(None).weir_discard_unsent_data
 KILL = "os.kill(os.getpid(), 9)"
 
 
-@unittest.skipIf(is_sanitized(), "nodes preload nothing under a sanitizer")
+@unittest.skipIf(is_sanitized(), "a sanitizer keeps nodes from preloading a library")
 class SocketGuard(unittest.TestCase):
     def lost_bytes(self, ending):
         """The server reads only after the sender has filled its buffers and ended."""

@@ -36,7 +36,7 @@ def chat(number):
 """
 
 
-@unittest.skipIf(is_sanitized(), "nodes preload nothing under a sanitizer")
+@unittest.skipIf(is_sanitized(), "a sanitizer keeps nodes from preloading a library")
 class UnsentData(hosts.HostsTest):
     def start_sender(self, nodes):
         """Returns the host of a job whose sink and whose Python function both have data that the network does not deliver."""
