@@ -139,6 +139,7 @@ nav:
       - PostgreSQL CDC: connectors/postgres-cdc.md
       - MySQL CDC: connectors/mysql-cdc.md
       - Mirroring a database: connectors/mirror.md
+      - Operating a mirror: connectors/mirror-operations.md
       - Mirroring into Iceberg: connectors/mirror-iceberg.md
       - Message queues:
           - Common options: connectors/queues.md

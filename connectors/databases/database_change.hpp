@@ -1,7 +1,7 @@
 // The record of a stream that carries a whole database. Its schema is data: the definitions of tables travel with the rows, in the order
 // of the source's log, so a job needs no restart when a table appears or changes. The order matters, so one task emits the stream.
 //
-//   table := Define (row | copy | Define | Rename | Truncate)* Drop?
+//   table := Define (row | copy | Define | Rename | Truncate | Pause | Resume)* (Drop | Suspend)?
 //   copy  := CopyBegin (Read | row | Define)* CopyEnd       another CopyBegin starts the copy again
 //   row   := Insert | Update | Delete
 //
@@ -24,11 +24,18 @@ enum class DatabaseAction : std::uint8_t {
   Define,     // `after` is the definition of the rows that follow; it may repeat the previous one
   Rename,     // `table` is the old ID, and `after` is the definition with the new name
   Drop,       // also when the table is renamed to a name that the source does not select
-  Truncate,   // all rows were deleted
+  Truncate,   // all rows were deleted; if `after` is kSomeRows, only unknown ones were, and a copy follows
   CopyBegin,  // the changes up to CopyEnd replace all rows of the table
   CopyEnd,
+  // The rest occur only if the source has MirrorSourceOptions, or gets a command of `weir mirror`.
+  Suspend,  // the table still exists, but is no longer captured; it may begin again like a new table
+  Pause,    // the target should set the table's changes aside
+  Resume,   // the target should apply the changes that it has set aside
+  Mark,     // the target should record the number in `after` under the name in `table`, which shows how far it has got
 };
-WEIR_ENUM(DatabaseAction, Read, Insert, Update, Delete, Define, Rename, Drop, Truncate, CopyBegin, CopyEnd);
+WEIR_ENUM(DatabaseAction, Read, Insert, Update, Delete, Define, Rename, Drop, Truncate, CopyBegin, CopyEnd, Suspend, Pause, Resume, Mark);
+
+inline constexpr std::string_view kSomeRows = "some";
 
 struct DatabaseChange {
   DatabaseAction action = DatabaseAction::Insert;

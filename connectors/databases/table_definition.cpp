@@ -1,5 +1,6 @@
 #include <weir/connectors/table_definition.hpp>
 
+#include <algorithm>
 #include <charconv>
 
 #include <weir/base/result.hpp>
@@ -16,7 +17,7 @@ void visit_stored(Part& part, const auto& visit) {
   else if constexpr (std::is_same_v<Plain, ColumnDefinition>) visit(part.name, part.type, part.nullable, part.id, part.backfill);
   else if constexpr (std::is_same_v<Plain, UnloggedCascade>)
     visit(part.columns, part.parent, part.parent_columns, part.on_delete, part.on_update);
-  else visit(part.product, part.server, part.database, part.schema, part.name, part.columns, part.key, part.cascades);
+  else visit(part.product, part.server, part.database, part.schema, part.name, part.columns, part.key, part.cascades, part.index);
 }
 
 template <class Part>
@@ -49,7 +50,11 @@ void unpack_part(std::string_view row, Part& part) {
   } else if constexpr (requires { part.begin(); }) {
     while (!row.empty()) unpack_part(take_value(row).text, part.emplace_back());
   } else {
-    visit_stored(part, [&](auto&... fields) { (unpack_part(take_value(row).text, fields), ...); });
+    constexpr bool kHasGrown = std::is_same_v<Part, TableDefinition>;  // Weir 0.21 stored it without its last field
+    visit_stored(part, [&](auto&... fields) {
+      std::size_t left = sizeof...(fields);
+      ((--left == 0 && kHasGrown && row.empty() ? void() : unpack_part(take_value(row).text, fields)), ...);
+    });
   }
 }
 
@@ -79,9 +84,9 @@ std::string pack_definition(const TableDefinition& table) { return packed_part(t
 TableDefinition unpack_definition(std::string_view packed) {
   TableDefinition table;
   unpack_part(packed, table);
-  for (const std::uint32_t column : table.key) {
-    if (column >= table.columns.size()) throw PermanentFailure("the key of table '" + table.id() + "' has a column that the table lacks");
-  }
+  const auto is_missing = [&](std::uint32_t column) { return column >= table.columns.size(); };
+  if (std::ranges::any_of(table.key, is_missing) || std::ranges::any_of(table.index, is_missing))
+    throw PermanentFailure("the key of table '" + table.id() + "' has a column that the table lacks");
   return table;
 }
 

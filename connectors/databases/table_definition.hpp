@@ -83,6 +83,8 @@ struct TableDefinition {
   /// The positions of the columns that identify a row after every single change. If there are none, the table is a multiset of rows.
   std::vector<std::uint32_t> key = {};
   std::vector<UnloggedCascade> cascades = {};
+  /// In a table without a key: the positions of the columns of a unique index, by which a target can find its rows quickly.
+  std::vector<std::uint32_t> index = {};
 
   std::string id() const;
   friend bool operator==(const TableDefinition&, const TableDefinition&) = default;

@@ -36,7 +36,7 @@ mysql::cdc::CaptureOptions MySqlDatabaseChanges::capture_options() const {
                        .chunk_rows = chunk_rows,
                        .type = &record_type<DatabaseChange>(),
                        .make_output = [](OperatorContext&) { return std::make_unique<cdc::DatabaseOutput>(); }};
-  return {.server = server, .start = start, .scans = {scan}};
+  return {.server = server, .start = start, .scans = {scan}, .mirror = mirror};
 }
 
 std::unique_ptr<Source<DatabaseChange>> MySqlDatabaseChanges::make() const {

@@ -19,6 +19,7 @@ struct MySqlDatabaseChanges {
   databases::TableFilter tables = {};
   MySqlStart start = {};
   std::size_t chunk_rows = kMySqlChunkRows;
+  MirrorSourceOptions mirror = {};  // from the source_options() of a mirror's sink
 
   mysql::cdc::CaptureOptions capture_options() const;
   std::unique_ptr<Source<Record>> make() const;

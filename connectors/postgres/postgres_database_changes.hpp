@@ -9,6 +9,7 @@
 #pragma once
 
 #include <weir/connectors/database_change.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/postgres/capture_options.hpp>
 #include <weir/postgres/row_source.hpp>
 
@@ -16,7 +17,8 @@ namespace weir {
 namespace postgres {
 
 /// The options have no tables.
-std::unique_ptr<Source<DatabaseChange>> database_source(CaptureOptions options, databases::TableFilter tables);
+std::unique_ptr<Source<DatabaseChange>> database_source(CaptureOptions options, databases::TableFilter tables,
+                                                        MirrorSourceOptions mirror = {});
 
 }  // namespace postgres
 
@@ -31,6 +33,7 @@ struct PostgresDatabaseChanges {
   databases::TableFilter tables = {};
   std::string publication = {};  // if it does not have the name of the slot; tables are not added to one that exists
   Duration check_every = kPostgresCheckEvery;
+  MirrorSourceOptions mirror = {};  // from the source_options() of a mirror's sink
 
   std::unique_ptr<Source<Record>> make() const;
 };

@@ -80,7 +80,7 @@ function(weir_add_to_module name module)
   target_link_libraries(${target} PRIVATE -Wl,--start-group ${archives} -Wl,--end-group)
   target_link_options(${target} PRIVATE LINKER:--undefined=weir_${name}_connector LINKER:--undefined=weir_${name}_format
     LINKER:--undefined=weir_${name}_database_source LINKER:--undefined=weir_${name}_database_sink
-    LINKER:--undefined=weir_${name}_catalog)
+    LINKER:--undefined=weir_${name}_database_target LINKER:--undefined=weir_${name}_catalog)
   foreach(connector IN LISTS connectors)
     target_link_options(${target} PRIVATE LINKER:--undefined=weir_${connector}_remote_folder)
   endforeach()

@@ -12,6 +12,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
+#include <weir/cli/mirror_commands.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/token_command.hpp>
 #include <weir/node/usage_text.hpp>
@@ -37,6 +38,7 @@ std::vector<CommandGroup> command_groups(const CLI::App& app) {
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job",
        {"upgrade", "rebuild", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
+      {"Mirror a database", {"mirror", "verify"}},
       {"Manage the cluster", {"node", "nodes", "drain", "log", "restore", "recover", "token", "cert"}},
       {"Other", {}}};
   for (const std::string& name : command_names(app)) {
@@ -203,6 +205,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_tap_command(app, invocation);
   add_query_command(app, invocation);
   add_change_commands(app, invocation);
+  add_mirror_commands(app, invocation);
   add_node_list_command(app, invocation);
   add_restore_command(app, invocation);
   add_recover_command(app);

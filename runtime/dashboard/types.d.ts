@@ -68,6 +68,12 @@ declare namespace Api {
     id: number; status: string; triggered_ms: number; duration_ms: number; align_ms?: number; write_ms?: number; commit_ms?: number;
     bytes?: number; new_bytes?: number; last_task?: string; message?: string;
   }
+  interface MirrorTable { name: string; state: string; reason?: string; backlog_bytes?: number; dead_letters?: number }
+  interface VerifiedTable { name: string; differing_rows: number; repaired_rows: number; keys: string[]; problem?: string }
+  interface Verification {
+    status: string; ended_ms?: number; tables: number; compared_tables: number; compared_rows: number; findings: VerifiedTable[];
+  }
+  interface Mirror { name: string; tables: MirrorTable[]; has_database_target: boolean; verification?: Verification }
   interface CheckpointList {
     checkpoints: Checkpoint[]; recent?: CheckpointRun[]; interval_ms?: number;
     in_progress?: { id: number; since_ms: number; tasks: number; tasks_stored: number; waits_for?: string };

@@ -29,7 +29,7 @@ def references(index):
 
 
 def without_comments(script):
-    code = re.sub(r"^ *//[^\n]*|/\*\*[ \n].*?\*/", lambda found: "\n" * found[0].count("\n"), script, flags=re.M | re.S)
+    code = re.sub(r"^ *//[^\n]*|  // [^\n]*|/\*\*[ \n].*?\*/", lambda found: "\n" * found[0].count("\n"), script, flags=re.M | re.S)
     return re.sub(r"(?m)^ +", "", code)
 
 

@@ -11,13 +11,14 @@ import subprocess
 import threading
 import unittest
 
-from harness import printed_by
+from harness import WEIR, printed_by
 from mysql_server import MySql
-from nodes import ClusterTest, free_port
+from nodes import ClusterTest, free_addresses, free_port
 from run import SECONDS, SEED
 from servers import PASSWORD, PSQL, SERVER_SCRIPTS, Database, ScriptTest, require
 
 numbers = itertools.count(1)
+OWN_TABLES = ("weir_markers", "weir_spill", "weir_mirror", "weir_mirror_ddl", "weir_mirror_backlog", "weir_mirror_dead_letters")
 
 
 class Postgres(Database):
@@ -101,7 +102,7 @@ class Session:
             self.attempt(f"SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = '{schema}'") or []
         ):
             table, column = row.split("|")
-            if table not in ("weir_markers", "weir_mirror", "weir_mirror_ddl", "weir_spill"):
+            if table not in OWN_TABLES:
                 tables.setdefault(table, []).append(column)
         return tables
 
@@ -218,6 +219,7 @@ class Bank:
 class MirrorTest(ScriptTest, ClusterTest):
     maxDiff = 4000
     EVOLVE = "'schema.change.behavior' = 'evolve'"
+    WHOLE = EVOLVE + ", 'copy.wait' = '1 h'"  # however slow the machine is, a copy stays in its transaction
 
     def between(self, source, target):
         self.source, self.target = Session(source).create(), Session(target)
@@ -230,6 +232,47 @@ class MirrorTest(ScriptTest, ClusterTest):
 
     def mirror(self, options="", *words, tables="ALL TABLES"):
         self.process = self.run_on(self.statement(options, tables), 2, "--max-failures", "1", *words)
+
+    def mirror_with_admin(self, options="", *words, tables="ALL TABLES"):
+        self.environment["WEIR_NODE"] = address = free_addresses(1)[0]
+        self.mirror(options, "--admin", address, *words, tables=tables)
+
+    def ask(self, *words):
+        """Returns the JSON of a command about the job, whatever its exit status, or None while the job does not answer."""
+        done = subprocess.run([WEIR, words[0], "1", *words[1:], "--json"], env=self.environment, capture_output=True, check=False)
+        return json.loads(done.stdout) if done.stdout else None
+
+    def tables(self):
+        listed = self.ask("mirror")
+        return {table["name"].removeprefix("public."): table for table in listed["mirrors"][0]["tables"]} if listed else {}
+
+    def expect_state(self, table, state, reason=""):
+        def read():
+            found = self.tables().get(table, {})
+            return found.get("state"), reason if reason in found.get("reason", "") else found.get("reason")
+
+        self.expect(read, (state, reason))
+
+    def expect_health(self, cause):
+        """`cause` is None if the job's health must not report a difference from the source."""
+
+        def read():
+            found = (self.ask("job") or {}).get("health", {}).get("cause")
+            return found if found in ("held_tables", "differing_rows") else None
+
+        self.expect(read, cause)
+
+    def verify(self, *words):
+        """Returns the differing and the repaired rows of each table that has any, or its problem."""
+        self.verification = self.ask("verify", *words)["verification"]
+        self.assertEqual(self.verification["status"], "done")
+        return {
+            table["name"].removeprefix("public."): table.get("problem") or (table["differing_rows"], table["repaired_rows"])
+            for table in self.verification["findings"]
+        }
+
+    def archives(self):
+        return {table.split("_old_")[0]: rows for table, (_, rows) in self.target.contents().items() if "_old_" in table}
 
     def expect(self, read, wanted):
         try:
@@ -295,7 +338,7 @@ class MirrorTest(ScriptTest, ClusterTest):
             lambda: self.restart(self.target),
         ]
         with bank.busy(self.target):
-            self.submit(self.statement(self.EVOLVE))
+            self.submit(self.statement(self.WHOLE))
             self.catch_up()
             for turn in range(turns):
                 changes = bank.schema_changes(turn)

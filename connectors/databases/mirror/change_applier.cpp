@@ -2,12 +2,18 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::databases {
+namespace {
+
+constexpr std::size_t kSendBytes = 256 << 10;
+
+}  // namespace
 
 void ChangeApplier::apply(SchemaVersion table, const RowChange& change) {
-  constexpr std::size_t kSendBytes = 256 << 10;
   auto& [statements, is_dropped, references] = open(table);
   if (!is_dropped) statements.add(change);
   if (!references.empty() && !change.before.empty() && !change.skips_cascades) {
@@ -19,26 +25,48 @@ void ChangeApplier::apply(SchemaVersion table, const RowChange& change) {
 }
 
 void ChangeApplier::apply(const SchemaEvent& event) {
-  flush();
+  using enum TargetTable::Status;
   open_.clear();
   std::vector<TargetTable*> tables = target_.catalog.tables_of(event.table.id);
-  for (; tables.size() > 1 && tables[1]->id <= event.table.version; tables.erase(tables.begin()))
-    target_.catalog.tables.erase(SchemaVersion{tables[0]->id});
-  TargetTable& table = *tables.at(0);
+  if (event.action == DatabaseAction::Suspend) {
+    for (TargetTable* table : tables) {
+      if (table->status == Live) table->status = table->is_incomplete && table->is_hidden() ? Dropped : Outdated;
+      table->has_ended = true;
+    }
+    return;
+  }
+  for (; tables.size() > 1 && tables[1]->id <= event.table.version; tables.erase(tables.begin())) {
+    tables[0]->has_ended = true;
+    if (tables[0]->status == Kept) tables[0]->source.id = 0;  // so that it gets no further events
+  }
+  if (tables.empty()) fail_for_lost_table(target_.database);
+  TargetTable& table = *tables.front();
   table.source = event.table;
   table.has_ended = event.action == DatabaseAction::Drop;
-  // TRUNCATE would commit in MySQL, and would show an empty table to older snapshots in PostgreSQL.
-  const bool empties = event.action == DatabaseAction::CopyBegin ||
-                       (event.action == DatabaseAction::Truncate && target_.behavior != SchemaChangeBehavior::Lenient);
-  if (empties && table.status != TargetTable::Status::Dropped)
-    unsent_ += "DELETE FROM " + target_.database.dialect().quoted(table.current_name()) + ";";
-  if (table.has_ended && table.status != TargetTable::Status::Kept) target_.catalog.tables.erase(SchemaVersion{table.id});
+  if (event.action == DatabaseAction::CopyBegin || event.action == DatabaseAction::CopyEnd) table.is_incomplete = event.table.is_copying;
+  if (table.status != Dropped) empty(table, event);
+}
+
+/// TRUNCATE would commit in MySQL, and would show an empty table to older snapshots in PostgreSQL.
+void ChangeApplier::empty(const TargetTable& table, const SchemaEvent& event) {
+  const TargetDialect& dialect = target_.database.dialect();
+  const bool truncates = event.action == DatabaseAction::Truncate && !event.is_partial;
+  const bool archives = truncates && target_.archives_truncated_rows();
+  // While a copy is incomplete, the table that it will replace has these rows.
+  if (archives && !table.is_incomplete) target_.database.run(copy_statement(dialect, table, archive_of(table)));
+  if (event.action == DatabaseAction::CopyBegin || archives || (truncates && !target_.is_lenient()))
+    target_.database.run("DELETE FROM " + dialect.quoted(table.stored_as));
+}
+
+void ChangeApplier::discard() {
+  open_.clear();
+  unsent_.clear();
 }
 
 void ChangeApplier::flush() {
   for (auto& [source, table] : open_) {
     table.statements.flush();
-    send();
+    if (unsent_.size() >= kSendBytes) send();
   }
   send();
 }
@@ -69,10 +97,12 @@ ChangeApplier::OpenTable& ChangeApplier::open(SchemaVersion source) {
 void ChangeApplier::cascade(const Reference& reference, const Literals& before, const Literals* after) {
   const UnloggedCascade& key = *reference.cascade;
   const ReferentialAction action = after == nullptr ? key.on_delete : key.on_update;
-  const auto is_known = [&](const std::string& column) { return before.contains(column); };
+  const std::vector<std::string> parent_columns =
+      mapped(key.parent_columns, [](const std::string& name) { return ascii::lowercase(name); });
+  const auto is_known = [&](const std::string& column) { return before.contains(column) && (after == nullptr || after->contains(column)); };
   const auto is_unchanged = [&](const std::string& column) { return after != nullptr && after->at(column) == before.at(column); };
-  if (action == ReferentialAction::None || !std::ranges::all_of(key.parent_columns, is_known)) return;
-  if (std::ranges::all_of(key.parent_columns, is_unchanged)) return;
+  if (action == ReferentialAction::None || !std::ranges::all_of(parent_columns, is_known)) return;
+  if (std::ranges::all_of(parent_columns, is_unchanged)) return;
   OpenTable& child = open(reference.child);
   std::vector<std::string> conditions;
   std::vector<std::string> assignments;
@@ -80,10 +110,11 @@ void ChangeApplier::cascade(const Reference& reference, const Literals& before, 
   for (std::size_t i = 0; i < key.columns.size(); ++i) {
     const TargetColumn* const column = child.is_dropped ? nullptr : child.statements.find(key.columns[i]);
     if (column == nullptr) return;
-    const std::string& referenced = key.parent_columns.at(i);
-    assigned[key.columns[i]] = action == ReferentialAction::Cascade && after != nullptr ? after->at(referenced) : "NULL";
+    const std::string& referenced = parent_columns.at(i);
+    std::string& value = assigned[ascii::lowercase(key.columns[i])];
+    value = action == ReferentialAction::Cascade && after != nullptr ? after->at(referenced) : "NULL";
     conditions.push_back(column->name + " = " + before.at(referenced));
-    assignments.push_back(column->name + " = " + assigned[key.columns[i]]);
+    assignments.push_back(column->name + " = " + value);
   }
   child.statements.flush();
   const std::string& table = child.statements.quoted_name();
@@ -106,7 +137,7 @@ std::vector<ChangeApplier::Literals> ChangeApplier::referenced_values(const Open
     for (const std::string& name : reference.cascade->parent_columns) {
       const TargetColumn* const column = table.statements.find(name);
       if (column == nullptr) continue;
-      names.push_back(name);
+      names.push_back(ascii::lowercase(name));
       expressions.push_back(target_.database.dialect().as_literal(*column));
     }
   }

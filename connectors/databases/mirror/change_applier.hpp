@@ -11,13 +11,15 @@ class ChangeApplier {
   explicit ChangeApplier(const MirrorTarget& target) : target_(target) {}
 
   void apply(SchemaVersion table, const RowChange& change);
-  /// Changes the catalog in memory.
+  /// Changes the catalog in memory. All earlier rows must be flushed.
   void apply(const SchemaEvent& event);
   /// Sends all remaining statements.
   void flush();
+  /// Forgets them, after a Rejection.
+  void discard();
 
  private:
-  using Literals = std::map<std::string, std::string>;  // by the source's column names
+  using Literals = std::map<std::string, std::string>;  // by the source's column names in lowercase
 
   struct Reference {
     SchemaVersion child;
@@ -33,6 +35,7 @@ class ChangeApplier {
   /// `after` is null if the parent row was deleted.
   void cascade(const Reference& reference, const Literals& before, const Literals* after);
   std::vector<Literals> referenced_values(const OpenTable& table, const std::string& where);
+  void empty(const TargetTable& table, const SchemaEvent& event);
   void send();
 
   const MirrorTarget& target_;

@@ -1,8 +1,5 @@
 // The sink that mirrors a stream of database changes into a SQL database. It stages the changes as they come, and applies the policy only
-// when it publishes them, so a changed policy also holds for the changes in a checkpoint. Savepoints hold this format:
-//
-//   rows := (kind:number (table:number before:field after:field | event:field))*      see staged_fields.hpp
-//   kind := a DatabaseAction, plus 256 if the change skips cascades
+// when it publishes them, so a changed policy also holds for the changes in a checkpoint.
 #pragma once
 
 #include <weir/connectors/mirror_writer.hpp>

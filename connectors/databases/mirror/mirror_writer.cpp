@@ -3,15 +3,17 @@
 #include <chrono>
 #include <deque>
 
-#include <weir/dataflow/task_services.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
+#include <weir/dataflow/mirror_endpoint.hpp>
+#include <weir/state/annotations.hpp>
 
 namespace weir::databases {
 namespace {
 
-class MirrorWriter final : public SinkWriter<DatabaseChange> {
+class MirrorWriter final : public SinkWriter<DatabaseChange>, private MirrorEndpoint {
  public:
-  MirrorWriter(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener)
-      : log_(std::move(log)), listener_(std::move(listener)), sink_(std::move(staging)) {}
+  MirrorWriter(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener, std::shared_ptr<MirrorBoard> board)
+      : log_(std::move(log)), listener_(std::move(listener)), board_(std::move(board)), sink_(std::move(staging)) {}
 
   void check_start(const StartCheck& check) override { sink_.check_start(check); }
   void open(OperatorContext& context) override {
@@ -19,6 +21,11 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
     stored_ = &context.state().list<std::string>("source tables", ChunkKind::Union);
     schema_ = SourceSchema(*stored_);
     restated_ = schema_.restated();
+    if (board_) {
+      identity_ = &context.state().list<SchemaVersion>(annotation_name("mirror"), ChunkKind::Union);
+      identify();
+      serve_mirror(context);
+    }
     sink_.open(context);
   }
 
@@ -28,6 +35,8 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
       if (change.is_row()) {
         const MirroredChange row{schema_.table(change.table.view()), &change, nullptr};
         sink_.add(&row);
+      } else if (change.action >= DatabaseAction::Pause) {
+        stage_command(change);
       } else {
         const std::chrono::nanoseconds now = std::chrono::system_clock::now().time_since_epoch();
         stage(schema_.apply(change, static_cast<SchemaVersion>(now.count())));
@@ -38,6 +47,7 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
 
   void on_processing_time(ProcessingTime now) override {
     report();
+    if (board_) watch_tables(now);
     sink_.on_processing_time(now);
   }
   void before_snapshot(CheckpointId checkpoint) override {
@@ -53,7 +63,10 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
     report();
   }
   bool accepts() const override { return sink_.accepts(); }
-  void finish() override { sink_.finish(); }
+  void finish() override {
+    is_finished_ = true;
+    sink_.finish();
+  }
   bool drained() const override { return sink_.drained(); }
 
  private:
@@ -64,10 +77,70 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
 
   void stage(const std::vector<SchemaEvent>& events) {
     for (const SchemaEvent& event : events) {
+      has_changed_ = true;
+      if (board_) identify();
+      else if (event.action >= DatabaseAction::CopyEnd) continue;
       const MirroredChange change{event.table, nullptr, &event};
       sink_.add(&change);
-      has_changed_ = true;
     }
+  }
+
+  void stage_command(const DatabaseChange& command) {
+    const SourceTable none;
+    const SourceTable* const table = command.action == DatabaseAction::Mark ? nullptr : schema_.find(command.table.view());
+    if (!board_ || (table == nullptr && command.action == DatabaseAction::Pause)) return;
+    const MirroredChange change{table != nullptr ? *table : none, &command, nullptr};
+    sink_.add(&change);
+    context_->task_services().note_change();
+    context_->task_services().request_checkpoint();
+  }
+
+  void identify() {
+    if (identity_->empty() && schema_.first_table() != 0) identity_->push_back(schema_.first_table());
+    if (!identity_->empty()) board_->set_mirror(identity_->front());
+  }
+
+  /// The board's entries for this mirror, under the current names of their tables.
+  std::vector<api::MirrorTableInfo> own_tables(const MirrorBoard::Tables& board) const {
+    std::vector<api::MirrorTableInfo> tables;
+    for (const auto& [id, info] : board.tables) {
+      const SourceTable* const table = schema_.find(id);
+      if (table == nullptr && !info.backlog_bytes) continue;
+      tables.push_back(info);
+      if (table != nullptr) tables.back().name = table->definition.id();
+    }
+    return tables;
+  }
+
+  MirrorReport answer(const api::MirrorCommand* /*command*/) override {
+    return {.mirror = {context_->name(), own_tables(board_->tables()), true}};
+  }
+
+  /// The publisher's thread works only on staged changes, so a retry is staged too.
+  void watch_tables(ProcessingTime now) {
+    constexpr Duration kWatchEvery{1'000};
+    constexpr Duration kRetryEvery{10'000};
+    context_->wake_at(now + kWatchEvery);
+    if (now < next_watch_) return;
+    next_watch_ = now + kWatchEvery;
+    const MirrorBoard::Tables board = board_->tables();
+    double held = 0;
+    double letters = 0;
+    double stale = 0;
+    for (const api::MirrorTableInfo& table : own_tables(board)) {
+      held += table.state == api::table_state::kHeld || table.state == api::table_state::kPaused ? 1 : 0;
+      stale += table.state == api::table_state::kFollowing && table.reason ? 1 : 0;
+      letters += static_cast<double>(table.dead_letters.value_or(0));
+    }
+    drift::show(context_->metrics(), drift::kHeldTables, held);
+    drift::show(context_->metrics(), drift::kDeadLetters, letters);
+    drift::show(context_->metrics(), drift::kTablesWithStaleRows, stale);
+    const bool has_new_behavior = std::exchange(behavior_, log_->behavior()) != log_->behavior();
+    const bool is_due = now >= next_retry_ || has_new_behavior || board.retry == MirrorBoard::Retry::AtOnce;
+    if (board.retry == MirrorBoard::Retry::Never || !is_due || is_finished_) return;
+    next_retry_ = now + kRetryEvery;
+    stage_command({.action = DatabaseAction::Resume});
+    sink_.end_batch();
   }
 
   void report() {
@@ -90,19 +163,26 @@ class MirrorWriter final : public SinkWriter<DatabaseChange> {
 
   const std::shared_ptr<SchemaChangeLog> log_;
   const FencingListener listener_;
+  const std::shared_ptr<MirrorBoard> board_;  // may be null
   StagedSink sink_;
   OperatorContext* context_ = nullptr;
   SourceSchema schema_;
   std::vector<SchemaEvent> restated_;
   std::deque<SentReport> unconfirmed_;
   std::vector<std::string>* stored_ = nullptr;
-  bool has_changed_ = false;  // since `stored_` was written
+  bool has_changed_ = false;                          // since `stored_` was written
+  std::vector<SchemaVersion>* identity_ = nullptr;    // see MirrorBoard::mirror()
+  SchemaChangeBehavior behavior_ = log_->behavior();  // at the last retry
+  ProcessingTime next_watch_;
+  ProcessingTime next_retry_;
+  bool is_finished_ = false;
 };
 
 }  // namespace
 
-MirrorWriterPtr make_mirror_writer(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener) {
-  return std::make_unique<MirrorWriter>(std::move(staging), std::move(log), std::move(listener));
+MirrorWriterPtr make_mirror_writer(StagingOptions staging, std::shared_ptr<SchemaChangeLog> log, FencingListener listener,
+                                   std::shared_ptr<MirrorBoard> board) {
+  return std::make_unique<MirrorWriter>(std::move(staging), std::move(log), std::move(listener), std::move(board));
 }
 
 }  // namespace weir::databases

@@ -4,14 +4,23 @@
 
 namespace weir::databases {
 
-void SchemaChangeLog::admit(const SchemaChange& change, SchemaChangeBehavior behavior) {
-  if (behavior != SchemaChangeBehavior::Exception || change.kind < SchemaChange::Kind::Rename) return;
+std::optional<std::string> SchemaChangeLog::reason_to_hold(const SchemaChange& change, SchemaChangeBehavior behavior) {
+  if (behavior != SchemaChangeBehavior::Exception || change.kind < SchemaChange::Kind::Rename) return std::nullopt;
   const std::string remedy = policy_.option().empty() ? "resume the job with another behavior"
                                                       : "set the live option " + policy_.option() + " to evolve or lenient";
-  const std::string text = "schema change held: " + change.text + "; to approve it, " + remedy;
+  std::string text = "schema change held: " + change.text + "; to approve it, " + remedy;
   const std::scoped_lock lock(mutex_);
-  if (std::exchange(held_, change.version) != change.version) reports_.push_back({text, "schema-held-" + std::to_string(held_)});
-  throw Failure(text);
+  if (held_.insert(change.version).second) reports_.push_back({text, "schema-held-" + std::to_string(change.version)});
+  return text;
+}
+
+void SchemaChangeLog::admit(const SchemaChange& change, SchemaChangeBehavior behavior) {
+  if (const auto reason = reason_to_hold(change, behavior)) throw Failure(*reason);
+}
+
+void SchemaChangeLog::report(ChangeReport report) {
+  const std::scoped_lock lock(mutex_);
+  reports_.push_back(std::move(report));
 }
 
 void SchemaChangeLog::published(const std::vector<SchemaChange>& changes, SchemaChangeBehavior behavior) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <mutex>
+#include <set>
 
 #include <weir/connectors/mirror_policy.hpp>
 #include <weir/connectors/source_schema.hpp>
@@ -15,17 +16,20 @@ class SchemaChangeLog {
   explicit SchemaChangeLog(SchemaChangePolicy policy) : policy_(std::move(policy)) {}
 
   SchemaChangeBehavior behavior() const { return policy_.behavior(); }
-  /// If the behavior holds the change, reports that and throws Failure, so that the sink waits and tries again.
+  /// If the behavior holds the change, reports that and returns the report.
+  std::optional<std::string> reason_to_hold(const SchemaChange& change, SchemaChangeBehavior behavior);
+  /// Throws that reason as a Failure, so that the whole sink waits and tries again.
   void admit(const SchemaChange& change, SchemaChangeBehavior behavior);
   /// Reports the changes of a committed transaction. Its new tables share one report, so that they do not flood the history.
   void published(const std::vector<SchemaChange>& changes, SchemaChangeBehavior behavior);
+  void report(ChangeReport report);
   std::vector<ChangeReport> take_reports();
 
  private:
   const SchemaChangePolicy policy_;
   std::mutex mutex_;
   std::vector<ChangeReport> reports_;
-  SchemaVersion held_ = 0;
+  std::set<SchemaVersion> held_;  // that were reported
 };
 
 }  // namespace weir::databases

@@ -55,20 +55,27 @@ std::string SourceTable::packed() const {
   std::string row;
   for (const std::uint64_t number : {id, version, generation, std::uint64_t{next_column}}) pack_number(row, number);
   pack_text(row, pack_definition(definition));
+  if (is_copying) pack_number(row, 1);
   return row;
 }
 
 SourceTable SourceTable::unpacked(std::string_view packed) {
-  return {take_number(packed), take_number(packed), take_number(packed), static_cast<std::uint32_t>(take_number(packed)),
-          unpack_definition(take_value(packed).text)};
+  return {take_number(packed),
+          take_number(packed),
+          take_number(packed),
+          static_cast<std::uint32_t>(take_number(packed)),
+          unpack_definition(take_value(packed).text),
+          !packed.empty() && take_number(packed) != 0};
 }
 
 SchemaChange SchemaEvent::describe() const {
   using enum SchemaChange::Kind;
   const std::string name = table.definition.id();
   if (!before) return {table.version, NewTable, name};
+  if (keeps_version()) return {table.version};
   if (action == DatabaseAction::Drop) return {table.version, Destructive, "drop table " + name};
-  if (action == DatabaseAction::Truncate) return {table.version, Destructive, "truncate table " + name};
+  if (action == DatabaseAction::Truncate)
+    return {table.version, Destructive, (is_partial ? "truncate a part of table " : "truncate table ") + name};
   if (action == DatabaseAction::CopyBegin && before->version != table.id) return {table.version, Additive, "copy table " + name + " again"};
   return describe_alteration(before->definition, table);
 }
@@ -78,12 +85,14 @@ std::string SchemaEvent::packed() const {
   pack_number(row, static_cast<std::uint64_t>(action));
   pack_text(row, table.packed());
   pack_text(row, before ? before->packed() : "");
+  if (is_partial) pack_number(row, 1);
   return row;
 }
 
 SchemaEvent SchemaEvent::unpacked(std::string_view packed) {
   SchemaEvent event{static_cast<DatabaseAction>(take_number(packed)), SourceTable::unpacked(take_value(packed).text)};
   if (const std::string_view earlier = take_value(packed).text; !earlier.empty()) event.before = SourceTable::unpacked(earlier);
+  event.is_partial = !packed.empty() && take_number(packed) != 0;
   return event;
 }
 
@@ -104,8 +113,24 @@ std::vector<std::string> SourceSchema::packed() const {
   return rows;
 }
 
+const SourceTable* SourceSchema::find(std::string_view id) const {
+  const auto found = tables_.find(id);
+  return found == tables_.end() ? nullptr : &found->second.table;
+}
+
+const SourceTable* SourceSchema::find(SchemaVersion id) const {
+  const auto found = std::ranges::find(tables_, id, [](const auto& entry) { return entry.second.table.id; });
+  return found == tables_.end() ? nullptr : &found->second.table;
+}
+
+SchemaVersion SourceSchema::first_table() const {
+  SchemaVersion first = 0;
+  for (const auto& [id, known] : tables_) first = first == 0 ? known.table.id : std::min(first, known.table.id);
+  return first;
+}
+
 const SourceTable& SourceSchema::table(std::string_view id) const {
-  if (const auto found = tables_.find(id); found != tables_.end()) return found->second.table;
+  if (const SourceTable* found = find(id)) return *found;
   throw PermanentFailure("a row arrived before the definition of its table; a mirror needs all changes of its source, in order: " +
                          std::string(id));
 }
@@ -115,8 +140,20 @@ std::vector<SchemaEvent> SourceSchema::apply(const DatabaseChange& change, Schem
   const std::string id(change.table.view());
   const auto known = tables_.find(id);
   if (change.action != DatabaseAction::Define && change.action != DatabaseAction::Rename) {
-    if (known == tables_.end() || change.action == DatabaseAction::CopyEnd) return {};
-    return {advance(change.action, id, std::nullopt)};
+    if (known == tables_.end()) return {};
+    SourceTable& table = known->second.table;
+    if (change.action == DatabaseAction::CopyEnd) {
+      if (!std::exchange(table.is_copying, false)) return {};
+      return {{change.action, table, table}};
+    }
+    if (change.action == DatabaseAction::Suspend) {
+      const SchemaEvent event{change.action, table, table};
+      tables_.erase(known);
+      return {event};
+    }
+    SchemaEvent event = advance(change.action, id, std::nullopt);
+    event.is_partial = change.action == DatabaseAction::Truncate && change.after.view() == kSomeRows;
+    return {event};
   }
   TableDefinition sent = change.definition();
   if (known != tables_.end() && without_incidentals(known->second.sent) == without_incidentals(sent)) return {};
@@ -137,6 +174,7 @@ SchemaEvent SourceSchema::advance(DatabaseAction action, const std::string& id, 
   known.table.version = version_;
   if (sent) redefine(known, *std::move(sent));
   else known.table.generation = version_;
+  if (action == DatabaseAction::CopyBegin) known.table.is_copying = true;
   event.table = known.table;
   if (action != DatabaseAction::Drop) tables_[event.table.definition.id()] = std::move(known);
   return event;

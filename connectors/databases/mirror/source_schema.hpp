@@ -20,6 +20,7 @@ struct SourceTable {
   SchemaVersion generation = 0;  // of the latest event that removed all of its rows
   std::uint32_t next_column = 1;
   TableDefinition definition = {};  // whose column IDs count from 1 in the order in which the columns appeared
+  bool is_copying = false;          // a CopyEnd will follow; Weir 0.21 staged none
 
   std::string packed() const;
   static SourceTable unpacked(std::string_view packed);
@@ -42,7 +43,10 @@ struct SchemaEvent {
   DatabaseAction action = DatabaseAction::Define;
   SourceTable table = {};  // after the event
   std::optional<SourceTable> before = {};
+  bool is_partial = false;  // of a Truncate; see kSomeRows
 
+  /// Whether it only repeats a definition, or ends a copy or the capture of its table.
+  bool keeps_version() const { return before && before->version == table.version; }
   SchemaChange describe() const;
   std::string packed() const;
   static SchemaEvent unpacked(std::string_view packed);
@@ -55,7 +59,12 @@ class SourceSchema {
 
   /// Throws PermanentFailure if the stream has not defined the table.
   const SourceTable& table(std::string_view id) const;
-  /// Takes a change that is not a row. Returns no event for a repeated definition.
+  /// Null if it has not.
+  const SourceTable* find(std::string_view id) const;
+  const SourceTable* find(SchemaVersion id) const;
+  /// The ID of the oldest table, or 0.
+  SchemaVersion first_table() const;
+  /// Takes a change from Define to Suspend. Returns no event for a repeated definition.
   std::vector<SchemaEvent> apply(const DatabaseChange& change, SchemaVersion now);
   /// Events that change nothing and restate all definitions, for a target that is ahead of a restored savepoint.
   std::vector<SchemaEvent> restated() const;

@@ -5,6 +5,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/table_difference.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::databases {
 namespace {
@@ -15,7 +16,7 @@ constexpr std::size_t kStatementBytes = 256 << 10;  // far below MySQL's max_all
 }  // namespace
 
 TableStatements::TableStatements(const MirrorTarget& target, const TargetTable& table, std::string& out)
-    : target_(target), source_(table.source.definition), out_(out), name_(target.database.dialect().quoted(table.current_name())) {
+    : target_(target), source_(table.source.definition), out_(out), name_(target.database.dialect().quoted(table.stored_as)) {
   const TargetDialect& dialect = target.database.dialect();
   std::vector<std::string> added;
   for (std::uint32_t place = 0; place < table.definition.columns.size(); ++place) {
@@ -23,8 +24,8 @@ TableStatements::TableStatements(const MirrorTarget& target, const TargetTable& 
     TargetColumn column = dialect.column_of(table.definition, place);
     if (const auto found = find_column(source_, definition)) {
       column.source = source_.columns[*found].type;
-      fields_.push_back({std::move(column), *found});
-      if (std::ranges::count(source_.key, *found) > 0) key_.push_back(fields_.back());
+      fields_.push_back({std::move(column), *found, std::ranges::count(source_.key, *found) > 0});
+      if (fields_.back().is_key) key_.push_back(fields_.back());
     } else if (definition.id >= table.source.next_column) {
       added.push_back(column.name);
       backfills_ += "," + target.literals.literal(name_, column, backfill_of(definition));
@@ -33,7 +34,7 @@ TableStatements::TableStatements(const MirrorTarget& target, const TargetTable& 
   const auto name_of_field = [](const Field& field) { return field.column.name; };
   std::vector<std::string> names = mapped(fields_, name_of_field);
   // An upsert fails or updates the wrong row when a unique value moves from one row to another.
-  if (!key_.empty() && table.status != TargetTable::Status::Dropped && !target.database.has_unique_index(table.current_name()))
+  if (!key_.empty() && table.status != TargetTable::Status::Dropped && !target.database.has_unique_index(table.stored_as))
     on_conflict_ = dialect.on_conflict(mapped(key_, name_of_field), names);
   key_names_ = "(" + joined(mapped(key_, name_of_field), ", ") + ")";
   names.insert(names.end(), added.begin(), added.end());
@@ -73,7 +74,8 @@ std::string TableStatements::list_of(const std::vector<Field>& fields, const Val
   std::string list;
   for (const Field& field : fields) {
     if (!list.empty()) list += ',';
-    target_.literals.append(list, name_, field.column, values.at(field.place));
+    if (field.is_key) target_.literals.append_key(list, name_, field.column, values.at(field.place));
+    else target_.literals.append(list, name_, field.column, values.at(field.place));
   }
   return list;
 }
@@ -106,8 +108,8 @@ void TableStatements::flush() {
 void TableStatements::update_in_place(const std::string& key) {
   flush();
   std::vector<std::string> assignments;
-  for (const auto& [column, place] : fields_) {
-    if (!after_[place].is_absent()) assignments.push_back(column.name + " = " + target_.literals.literal(name_, column, after_[place]));
+  for (const Field& field : fields_) {
+    if (!after_[field.place].is_absent()) assignments.push_back(field.column.name + " = " + list_of({field}, after_));
   }
   out_ += "UPDATE " + name_ + " SET " + joined(assignments, ", ") + " WHERE " + key_names_ + " = (" + key + ");";
 }
@@ -117,21 +119,27 @@ void TableStatements::delete_one() {
   const TargetDialect& dialect = target_.database.dialect();
   const auto conditions = mapped(fields_, [&](const Field& field) {
     const std::string literal = target_.literals.literal(name_, field.column, before_[field.place]);
-    return literal == "NULL" ? field.column.name + " IS NULL" : dialect.is_identical(field.column, literal);
+    if (literal == "NULL") return field.column.name + " IS NULL";
+    const bool is_indexed = std::ranges::count(source_.index, field.place) > 0;
+    return (is_indexed ? field.column.name + " = " + literal + " AND " : "") + dialect.is_identical(field.column, literal);
   });
   out_ += dialect.delete_one(name_, joined(conditions, " AND ")) + ";";
 }
 
 const TargetColumn* TableStatements::find(const std::string& column) const {
-  const auto found = std::ranges::find_if(fields_, [&](const Field& field) { return source_.columns[field.place].name == column; });
+  const auto has_name = [&](const Field& field) { return ascii::lowercase(source_.columns[field.place].name) == ascii::lowercase(column); };
+  const auto found = std::ranges::find_if(fields_, has_name);
   return found == fields_.end() ? nullptr : &found->column;
 }
 
 std::map<std::string, std::string> TableStatements::literals_of(std::string_view row) {
   const Values values = unpack(row);
   std::map<std::string, std::string> literals;
-  for (const auto& [column, place] : fields_) {
-    if (!values.at(place).is_absent()) literals[source_.columns[place].name] = target_.literals.literal(name_, column, values[place]);
+  for (const Field& field : fields_) {
+    const PackedValue& value = values.at(field.place);
+    std::string literal = value.is_null() ? "NULL" : "";
+    if (value.is_null() || (value.is_present() && append_value(literal, target_.database.dialect(), field.column, value.text)))
+      literals[ascii::lowercase(source_.columns[field.place].name)] = std::move(literal);
   }
   return literals;
 }

@@ -3,7 +3,7 @@
 
 #include <unordered_map>
 
-#include <weir/connectors/schema_evolution.hpp>
+#include <weir/connectors/table_ddl.hpp>
 
 namespace weir::databases {
 
@@ -24,9 +24,9 @@ class TableStatements {
   void flush();
 
   const std::string& quoted_name() const { return name_; }
-  /// By its name in the source. Null if the target has dropped it.
+  /// By its name in the source, in any case. Null if the target has dropped it.
   const TargetColumn* find(const std::string& column) const;
-  /// The present values of a row as literals, by the source's column names.
+  /// The present values of a row as literals, by the source's column names in lowercase. Omits those that have no literal.
   std::map<std::string, std::string> literals_of(std::string_view row);
 
  private:
@@ -34,6 +34,7 @@ class TableStatements {
   struct Field {
     TargetColumn column;
     std::uint32_t place;  // in the source's rows
+    bool is_key = false;
   };
   struct Pending {
     std::string key;

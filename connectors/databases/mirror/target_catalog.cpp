@@ -6,31 +6,28 @@
 namespace weir::databases {
 namespace {
 
+void pack_target_name(std::string& row, const TargetName& name) {
+  pack_text(row, name.schema);
+  pack_text(row, name.name);
+}
+
+TargetName take_target_name(std::string_view& row) { return {std::string(take_value(row).text), std::string(take_value(row).text)}; }
+
 std::string catalog_entry_of(const TargetTable& table) {
   std::string row;
   pack_number(row, table.version);
   pack_number(row, static_cast<std::uint64_t>(table.status));
-  for (const bool flag : {table.is_hidden, table.keeps_data, table.has_ended}) pack_number(row, flag ? 1 : 0);
+  for (const bool flag : {table.is_hidden(), table.keeps_data, table.has_ended}) pack_number(row, flag ? 1 : 0);
   pack_text(row, table.source.packed());
   pack_text(row, pack_definition(table.definition));
   pack_text(row, table.identity);
+  for (const bool flag : {table.is_incomplete, table.keeps_rows}) pack_number(row, flag ? 1 : 0);
+  pack_target_name(row, table.stored_as);
+  pack_target_name(row, table.former_name);
+  pack_number(row, table.renamed_at);
   std::string entry;
   append_base64(entry, row);
   return entry;
-}
-
-TargetTable table_of_entry(SchemaVersion id, const std::string& entry) {
-  const std::string bytes = bytes_from_base64(entry).value_or("");
-  std::string_view row = bytes;
-  return {.id = id,
-          .version = take_number(row),
-          .status = static_cast<TargetTable::Status>(take_number(row)),
-          .is_hidden = take_number(row) != 0,
-          .keeps_data = take_number(row) != 0,
-          .has_ended = take_number(row) != 0,
-          .source = SourceTable::unpacked(take_value(row).text),
-          .definition = unpack_definition(take_value(row).text),
-          .identity = std::string(row.empty() ? row : take_value(row).text)};
 }
 
 /// It has 44 bits, so that the sum of a million does not overflow.
@@ -38,11 +35,35 @@ std::uint64_t entry_checksum(const std::string& entry) { return hash_bytes(entry
 
 }  // namespace
 
+TargetTable table_of_entry(SchemaVersion id, const std::string& entry) {
+  const std::string bytes = bytes_from_base64(entry).value_or("");
+  std::string_view row = bytes;
+  TargetTable table{.id = id, .version = take_number(row), .status = static_cast<TargetTable::Status>(take_number(row))};
+  const bool is_hidden = take_number(row) != 0;
+  table.keeps_data = take_number(row) != 0;
+  table.has_ended = take_number(row) != 0;
+  table.source = SourceTable::unpacked(take_value(row).text);
+  table.definition = unpack_definition(take_value(row).text);
+  if (!row.empty()) table.identity = take_value(row).text;
+  table.stored_as = is_hidden ? table.hidden_name() : table.name();
+  if (row.empty()) {
+    if (table.status == TargetTable::Status::Dropped) table.stored_as = {};  // Weir 0.21 dropped it before the rows
+    return table;
+  }
+  table.is_incomplete = take_number(row) != 0;
+  table.keeps_rows = take_number(row) != 0;
+  table.stored_as = take_target_name(row);
+  table.former_name = take_target_name(row);
+  table.renamed_at = take_number(row);
+  return table;
+}
+
 void TargetCatalog::refresh() {
   const std::string& catalog = database_.properties().catalog;
   std::uint64_t sum = 0;
   for (const auto& [id, checksum] : checksums_) sum += checksum;
-  if (database_.run("SELECT SUM(checksum) FROM " + catalog).at(0).at(0).value_or("0") == std::to_string(sum)) return;
+  if (!is_stale_ && database_.run("SELECT SUM(checksum) FROM " + catalog).at(0).at(0).value_or("0") == std::to_string(sum)) return;
+  is_stale_ = false;
   tables.clear();
   checksums_.clear();
   for (const auto& row : database_.run("SELECT id, entry FROM " + catalog)) {
@@ -69,17 +90,23 @@ void TargetCatalog::save() {
 
 void TargetCatalog::identify_tables() {
   for (auto& [id, table] : tables) {
-    if (table.identity.empty() && table.status != TargetTable::Status::Dropped)
-      table.identity = database_.identity_of(table.current_name());
+    if (table.identity.empty() && table.status != TargetTable::Status::Dropped) table.identity = database_.identity_of(table.stored_as);
   }
 }
 
 std::vector<TargetTable*> TargetCatalog::tables_of(SchemaVersion source) {
   std::vector<TargetTable*> found;
   for (auto& [id, table] : tables) {
-    if (table.source.id == source) found.push_back(&table);
+    if (table.source.id == source && (!table.has_ended || table.status == TargetTable::Status::Kept)) found.push_back(&table);
   }
   return found;
+}
+
+TargetTable* TargetCatalog::outdated_table_of(SchemaVersion source) {
+  for (auto& [id, table] : tables) {
+    if (table.source.id == source && table.status == TargetTable::Status::Outdated) return &table;
+  }
+  return nullptr;
 }
 
 void fail_for_lost_table(const TargetDatabase& database) {

@@ -1,7 +1,8 @@
 // Records which table of the target mirrors which table of the source. The catalog is a table of the target, so it always agrees with the
 // other tables there, whichever checkpoint the job is restored from.
 //
-//   entry := base64 of the packed row (version, status, is_hidden, keeps_data, has_ended, source, definition, [identity])
+//   entry := base64 of the packed row (version, status, is_hidden, keeps_data, has_ended, source, definition, [identity,
+//            [is_incomplete, keeps_rows, stored_as, former_name, renamed_at]])
 #pragma once
 
 #include <weir/connectors/source_schema.hpp>
@@ -9,28 +10,39 @@
 
 namespace weir::databases {
 
-/// DDL runs before the rows of its transaction, so `version` and `definition` can be ahead of `source`.
+/// DDL runs before the rows of its transaction, so `version` and `definition` can be ahead of `source`. Tables are renamed and dropped only
+/// after the rows (table_placement.hpp), so `stored_as` can be behind `definition`.
 struct TargetTable {
   enum class Status : std::uint8_t {
     Live,
     Kept,      // the source dropped it, and it keeps its name until another table needs that
-    Archived,  // it was renamed to make room, and leaves the catalog after its last row
+    Archived,  // by Weir 0.21: it was renamed to make room, and leaves the catalog after its last row
     Dropped,   // its remaining rows are skipped
+    Outdated,  // it keeps its name until a new copy of its source table is complete
   };
 
   SchemaVersion id = 0;       // of the event from which on it gets the rows of its source table
   SchemaVersion version = 0;  // of the latest event whose DDL it has
   Status status = Status::Live;
-  bool is_hidden = false;           // it has a temporary name until its rows are committed
   bool keeps_data = false;          // it has columns or rows that the source has discarded
-  bool has_ended = false;           // the rows up to the source table's drop are written
+  bool has_ended = false;           // it gets no more rows
   SourceTable source = {};          // as of the rows that are written
   TableDefinition definition = {};  // with the target's names, and with the source's types and column IDs
   std::string identity = {};        // see TargetDatabase::identity_of(); empty until the table exists
+  bool is_incomplete = false;       // its copy has not ended
+  bool keeps_rows = false;          // it has truncated rows among the current ones
+  TargetName stored_as = {};        // its present name
+  TargetName former_name = {};      // before its latest rename in the source
+  SchemaVersion renamed_at = 0;
 
+  /// The name that it should have.
   TargetName name() const { return {definition.schema, definition.name}; }
-  TargetName current_name() const { return {definition.schema, is_hidden ? "weir_mirror_" + std::to_string(id) : definition.name}; }
+  TargetName hidden_name() const { return {definition.schema, "weir_mirror_" + std::to_string(id)}; }
+  bool is_hidden() const { return stored_as.name == hidden_name().name; }
 };
+
+/// Reads an entry of the catalog's table.
+TargetTable table_of_entry(SchemaVersion id, const std::string& entry);
 
 class TargetCatalog {
  public:
@@ -42,14 +54,20 @@ class TargetCatalog {
   /// Records the identities that are missing. Call it when all planned DDL has run.
   void identify_tables();
 
+  /// Makes the next refresh() read the catalog, after changes in memory that were not committed.
+  void forget() { is_stale_ = true; }
+
   /// The tables of a source table, oldest first. The first gets its rows, and the last its DDL.
   std::vector<TargetTable*> tables_of(SchemaVersion source);
+  /// The table that readers see while a new copy of the source table is filled, or null.
+  TargetTable* outdated_table_of(SchemaVersion source);
 
   std::map<SchemaVersion, TargetTable> tables;  // by ID
 
  private:
   TargetDatabase& database_;
   std::map<SchemaVersion, std::uint64_t> checksums_;  // of the stored entries
+  bool is_stale_ = false;
 };
 
 /// Throws the PermanentFailure for a source table that the catalog should have.

@@ -1,17 +1,63 @@
-// A connection to the database into which a mirror writes. It lives on the sink's thread, and throws as a Publisher does.
+// A connection to the database into which a mirror writes. It lives on the sink's thread, and throws as a Publisher does. A fault that
+// concerns only one table or row is a Rejection.
 #pragma once
 
 #include <map>
+#include <set>
 
 #include <weir/connectors/database_session.hpp>
+#include <weir/connectors/source_schema.hpp>
 #include <weir/connectors/target_dialect.hpp>
 
 namespace weir::databases {
+
+/// The target does not take a statement. The transaction must be rolled back, at least to a savepoint.
+class Rejection : public PermanentFailure {
+ public:
+  enum class Of : std::uint8_t {
+    Table,
+    Row,    // the server rejects the values of a row
+    Value,  // there is no literal for a value, so the target cannot have the row
+  };
+
+  explicit Rejection(const std::string& message, Of subject = Of::Table) : PermanentFailure(message), subject(subject) {}
+
+  Of subject;
+};
+
+/// A Rejection of a table, which is named by its SourceTable::id.
+class TableFault : public PermanentFailure {
+ public:
+  TableFault(SchemaVersion table, const std::string& message) : PermanentFailure(message), table(table) {}
+
+  SchemaVersion table;
+};
+
+struct TableStatement {
+  SchemaVersion table;  // the source table that is held if the statement fails
+  std::string text;
+};
 
 struct ExistingTable {
   std::map<std::string, std::string> types;  // by column; empty if there is no such table
   std::vector<std::string> key;
 };
+
+/// What users have added to a table.
+enum class Additions : std::uint8_t {
+  None,
+  Some,        // such as indexes, grants or triggers, which are lost with the table
+  Dependents,  // such as views, because of which the server does not drop it
+};
+
+/// The mirror's own tables that are created only when they are needed.
+enum class OptionalTable : std::uint8_t {
+  Backlog,      // weir_mirror_backlog (place, source_table, mirror, commit_number, bytes, content), with the first two as its key
+  DeadLetters,  // weir_mirror_dead_letters (id, mirror, source_table, table_name, action, row_text, error, rejected_at)
+};
+inline std::string name_of(OptionalTable table) {
+  return table == OptionalTable::Backlog ? "weir_mirror_backlog" : "weir_mirror_dead_letters";
+}
 
 class TargetDatabase {
  public:
@@ -23,6 +69,7 @@ class TargetDatabase {
     std::string database;
     std::string catalog;  // the table (id, checksum, entry) of the TargetCatalog, which exists
     bool has_transactional_ddl = false;
+    std::size_t most_locks = SIZE_MAX;  // on tables and indexes, that one transaction may take
   };
 
   virtual ~TargetDatabase() = default;
@@ -36,13 +83,24 @@ class TargetDatabase {
   virtual std::string identity_of(const TargetName& table) = 0;
   /// Whether the table has a unique index besides its primary key.
   virtual bool has_unique_index(const TargetName& table) = 0;
+  virtual Additions additions_to(const TargetName& table) = 0;
+  virtual bool has(OptionalTable table) = 0;
+  /// Does nothing if it exists. It does not end the transaction.
+  virtual void create(OptionalTable table) = 0;
 
-  /// Begins a transaction, and keeps other mirrors out of the database until commit().
+  /// Begins a transaction, and keeps other mirrors out of the database until it ends. First completes the journal of alter(), except for
+  /// statements that have failed before.
   virtual void begin() = 0;
-  /// Runs DDL. If that is not transactional, this commits the transaction together with a journal of the statements, runs them, and begins
-  /// another transaction. After a failure, the next begin() completes the journal.
-  virtual void alter(const Statements& statements) = 0;
+  /// Runs DDL, and throws TableFault if that fails. If DDL is not transactional, this commits the transaction together with a journal of
+  /// the statements, runs them, and begins another transaction. A failed statement stays in the journal with the later ones of its table.
+  virtual void alter(const std::vector<TableStatement>& statements) = 0;
+  /// The tables that have such statements, with their errors.
+  virtual std::map<SchemaVersion, std::string> failed_alterations() { return {}; }
+  /// Before any write of the transaction: runs those statements again, or forgets them.
+  virtual void retry_alterations(const std::set<SchemaVersion>& /*tables*/) {}
+  virtual void discard_alterations(SchemaVersion /*table*/) {}
   virtual void commit() = 0;
+  virtual void roll_back() = 0;
 
   /// See publisher.hpp. 0 if the lane has no marker.
   virtual std::uint64_t marker(const std::string& lane) = 0;

@@ -14,6 +14,10 @@ Statements TargetDialect::add_column(const std::string& table, const TargetColum
   return {add + " DEFAULT " + backfill, alter + " ALTER COLUMN " + column.name + " SET DEFAULT NULL"};
 }
 
+std::string TargetDialect::drop_column(const std::string& table, const std::string& column) const {
+  return "ALTER TABLE " + table + " DROP COLUMN " + column;
+}
+
 std::string hashed_name(std::string_view name, std::string_view identity) {
   constexpr std::size_t kKeptBytes = 54;
   std::size_t size = std::min(name.size(), kKeptBytes);

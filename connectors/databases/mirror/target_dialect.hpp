@@ -42,11 +42,21 @@ class TargetDialect {
   /// The clause that makes an INSERT an upsert.
   virtual std::string on_conflict(const std::vector<std::string>& key, const std::vector<std::string>& columns) const = 0;
 
+  /// Adds the rows of `from` to `into`, and updates those whose keys it has already. It leaves equal rows alone.
+  virtual std::string merge(const std::string& into, const std::string& from, const std::vector<std::string>& key,
+                            const std::vector<std::string>& columns) const = 0;
+
   /// Where DDL is not transactional, repeating one of these statements at once must be harmless or fail.
   virtual Statements create_table(const TargetName& table, const std::string& elements) const = 0;
   virtual Statements rename_table(const TargetName& from, const TargetName& to) const = 0;
   virtual Statements add_column(const std::string& table, const TargetColumn& column, const std::string& backfill) const;
+  /// These two keep the views on the column working, as far as the server allows.
   virtual std::string change_type(const std::string& table, const TargetColumn& column) const = 0;
+  virtual std::string drop_column(const std::string& table, const std::string& column) const;
+  /// The column in the list of CREATE INDEX.
+  virtual std::string index_part(const TargetColumn& column) const { return column.name; }
+  /// Also makes the key's columns nullable.
+  virtual Statements drop_key(const std::string& table, const std::vector<TargetColumn>& key) const = 0;
 
   std::string quoted(const TargetName& table) const { return (table.schema.empty() ? "" : quote(table.schema) + ".") + quote(table.name); }
   TargetColumn column_of(const TableDefinition& table, std::uint32_t column) const {

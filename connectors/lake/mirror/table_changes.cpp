@@ -47,7 +47,7 @@ Scalar TableChanges::value_of(std::string_view text, std::size_t column) {
   const std::string problem = "the column " + source_.id() + "." + field.name + " has " + shown + ", which Iceberg's type " +
                               table_type(LakeFormat::Iceberg, field) + " cannot store";
   if (std::ranges::count(source_.key, column) > 0) throw PermanentFailure(problem + "; it is part of the key, so exclude the table");
-  if (invalid_values_ == InvalidValues::Fail) throw PermanentFailure(problem + "; to write NULL, set 'sink.invalid-values' = 'null'");
+  if (invalid_values_ != InvalidValues::Null) throw PermanentFailure(problem + "; to write NULL, set 'sink.invalid-values' = 'null'");
   if (warned_.insert(column).second) warn(sink_, problem + "; such values are written as NULL");
   return {};
 }

@@ -235,6 +235,7 @@ RowImages parse_rows(const Event& event) {
   RowImages rows;
   rows.has_before = event.type != Insert && event.type != InsertV1;
   rows.has_after = event.type != Delete && event.type != DeleteV1;
+  rows.has_partial_json = event.type == PartialUpdate;
   rows.skips_foreign_keys = (in.little(2) & kNoForeignKeyChecks) != 0;
   if (event.type >= Insert) in.take(in.little(2) - 2);
   rows.columns = in.length();

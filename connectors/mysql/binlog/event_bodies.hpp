@@ -85,6 +85,7 @@ struct RowImages {
   bool has_before = false;
   bool has_after = false;
   bool is_complete = true;  // the images have all columns
+  bool has_partial_json = false;
   bool skips_foreign_keys = false;
   std::size_t columns = 0;
   EventBytes images;

@@ -1,5 +1,6 @@
 #include <weir/mysql/image_decoder.hpp>
 
+#include <algorithm>
 #include <bit>
 
 #include <arpa/inet.h>
@@ -7,6 +8,7 @@
 #include <weir/connectors/packed_row.hpp>
 #include <weir/mysql/binary_json.hpp>
 #include <weir/mysql/binary_values.hpp>
+#include <weir/mysql/json_patch.hpp>
 
 namespace weir::mysql::binlog {
 
@@ -18,20 +20,40 @@ std::string address_text(std::string_view bytes) {
 
 void ImageDecoder::decode(EventBytes& in, std::string& row) {
   const std::string_view nulls = in.take((columns_.size() + 7) / 8);
-  std::array<char, kValueRoom> digits;
   for (std::size_t index = 0; const ImageColumn& column : columns_) {
-    const LoggedColumn& logged = column.logged;
+    if (!bit_at(nulls, index++)) decode_value(in, column, row);
+    else if (column.is_wanted) databases::pack_null(row);
+  }
+}
+
+/// Such an image begins with its options, and then has a bit for each JSON column.
+void ImageDecoder::decode_partial(EventBytes& in, std::string_view before, std::string& row) {
+  const auto is_json = [](const ImageColumn& column) { return column.logged.type == FieldType::Json; };
+  if ((in.length() & 1) == 0) return decode(in, row);
+  const std::string_view partial = in.take((static_cast<std::size_t>(std::ranges::count_if(columns_, is_json)) + 7) / 8);
+  const std::string_view nulls = in.take((columns_.size() + 7) / 8);
+  for (std::size_t index = 0, json = 0; const ImageColumn& column : columns_) {
+    const databases::PackedValue old = column.is_wanted ? databases::take_value(before) : databases::PackedValue();
+    const bool has_differences = is_json(column) && bit_at(partial, json++);
     if (bit_at(nulls, index++)) {
       if (column.is_wanted) databases::pack_null(row);
-      continue;
+    } else if (has_differences && column.is_wanted) {
+      databases::pack_text(row, patched_json(std::string(old.text), in.take(in.little(column.logged.prefix_bytes))));
+    } else {
+      decode_value(in, column, row);
     }
-    const std::string_view bytes = in.take(logged.prefix_bytes > 0 ? in.little(logged.prefix_bytes) : logged.fixed_bytes);
-    if (!column.is_wanted) continue;
-    if (logged.prefix_bytes > 0) databases::pack_text(row, text_of(column, bytes));
-    else if (logged.type == FieldType::Enum || logged.type == FieldType::Set)
-      databases::pack_text(row, labels_of(logged, EventBytes{bytes}.little(bytes.size())));
-    else databases::pack_text(row, {digits.data(), write_value(digits.data(), logged, bytes)});
   }
+}
+
+inline void ImageDecoder::decode_value(EventBytes& in, const ImageColumn& column, std::string& row) {
+  const LoggedColumn& logged = column.logged;
+  const std::string_view bytes = in.take(logged.prefix_bytes > 0 ? in.little(logged.prefix_bytes) : logged.fixed_bytes);
+  if (!column.is_wanted) return;
+  std::array<char, kValueRoom> digits;
+  if (logged.prefix_bytes > 0) databases::pack_text(row, text_of(column, bytes));
+  else if (logged.type == FieldType::Enum || logged.type == FieldType::Set)
+    databases::pack_text(row, labels_of(logged, EventBytes{bytes}.little(bytes.size())));
+  else databases::pack_text(row, {digits.data(), write_value(digits.data(), logged, bytes)});
 }
 
 std::string_view ImageDecoder::text_of(const ImageColumn& column, std::string_view bytes) {

@@ -25,8 +25,11 @@ class ImageDecoder {
   std::size_t columns() const { return columns_.size(); }
   /// Removes a complete image from `in`, and appends its wanted columns to `row`.
   void decode(EventBytes& in, std::string& row);
+  /// The same for the second image of a partial update, whose JSON values may be differences from those of the packed row `before`.
+  void decode_partial(EventBytes& in, std::string_view before, std::string& row);
 
  private:
+  void decode_value(EventBytes& in, const ImageColumn& column, std::string& row);
   std::string_view text_of(const ImageColumn& column, std::string_view bytes);
   std::string_view labels_of(const LoggedColumn& column, std::uint64_t number);
 

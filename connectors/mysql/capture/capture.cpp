@@ -7,6 +7,8 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
 #include <weir/mysql/log_search.hpp>
+#include <weir/mysql/mirror_upkeep.hpp>
+#include <weir/mysql/source_check.hpp>
 #include <weir/mysql/table_copier.hpp>
 
 namespace weir::mysql::cdc {
@@ -66,6 +68,7 @@ std::unique_ptr<SourceServer> choose_server(const Capture& capture, const StopSi
     address.hosts = binlog::take_until(hosts, ',');
     try {
       auto server = std::make_unique<SourceServer>(address, stop);
+      check_source(capture, *server);
       require_position(capture, *server);
       if (has_choice) request_position(capture, *server);
       return server;
@@ -127,8 +130,11 @@ void read_server(CaptureSession& session) {
   for (const TableName& table : tables) schemas.discover(table);
   schemas.resolve();
   TableCopier copier(session, router, log);
+  std::optional<MirrorUpkeep> upkeep;
+  if (session.options.mirror) upkeep.emplace(session, schemas, log);
   while (session.options.start.mode != MySqlStart::Mode::SnapshotOnly || session.state.is_copying()) {
     if (!copier.copy_some()) log.read_transaction();
+    if (upkeep) upkeep->run();
   }
   session.flush();
 }

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include <weir/connectors/table_definition.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/mysql/mysql_server.hpp>
 
@@ -84,6 +84,7 @@ struct Scan {
   std::function<std::unique_ptr<ScanOutput>(OperatorContext&)> make_output = {};
 
   bool may_lock_tables = true;
+  bool refuses_stale_rows = false;  // like MySqlUnlogged::Fail, for this scan, and also for cascades
   /// Set if no option names the server's time zone: converts milliseconds to local time in the zone that the output uses instead.
   std::function<std::int64_t(std::int64_t)> assumed_zone = {};
   std::vector<std::string> instant_columns = {};  // those of `columns` that the output reads as instants
@@ -96,8 +97,9 @@ struct CaptureOptions {
   MySqlStart start = {};
   MySqlUnlogged unlogged = MySqlUnlogged::Fail;
   std::vector<Scan> scans = {};
-  std::string recovery_advice = {};  // LostPosition::way_on
-  std::size_t batch_changes = 1024;  // a batch ends at the next opportunity after this many
+  std::string recovery_advice = {};                // LostPosition::way_on
+  std::size_t batch_changes = 1024;                // a batch ends at the next opportunity after this many
+  std::optional<MirrorSourceOptions> mirror = {};  // if there is one scan, of a whole database
 };
 
 }  // namespace mysql::cdc

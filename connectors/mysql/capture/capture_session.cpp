@@ -62,6 +62,8 @@ Ancestors CaptureSession::ancestors(const TrackedTable& table) const {
   return found;
 }
 
+bool CaptureSession::holds_tables() const { return options.mirror && options.mirror->table_errors != TableErrors::Fail; }
+
 void CaptureSession::emit(const Scan& scan, const TableName& name, DatabaseAction action, std::string_view definition) {
   batch.groups.push_back({std::make_shared<RowShape>(scan, name, TableSchema()), time});
   batch.add(action, {}, definition);
@@ -101,7 +103,10 @@ void CaptureSession::measure_lag() {
   if (!retention) return;
   if (const auto cell = capture.metric("binlog_retention_left_seconds", MetricKind::Gauge))
     cell->value = duration<double>(*retention - lag).count();
-  if (lag > *retention / 2)
+  if (*retention == Duration(0))
+    capture.warn_once(server.title() + " deletes its binary log as soon as it can, so the job cannot resume after a pause; run CALL " +
+                      "mysql.rds_set_configuration('binlog retention hours', 168)");
+  else if (lag > *retention / 2)
     capture.warn_once("the job is behind by more than half of the time for which " + server.title() +
                       " keeps its binary log; raise binlog_expire_logs_seconds");
 }

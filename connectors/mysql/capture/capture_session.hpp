@@ -6,6 +6,7 @@
 
 #include <weir/connectors/feed.hpp>
 #include <weir/connectors/lost_position.hpp>
+#include <weir/connectors/reader_mailbox.hpp>
 #include <weir/mysql/captured_batch.hpp>
 #include <weir/mysql/session_fence.hpp>
 #include <weir/mysql/source_server.hpp>
@@ -22,6 +23,7 @@ struct Capture {
   std::atomic<std::int64_t> lag_bytes = -1;  // negative: unknown
   std::atomic<std::int64_t> lag_ms = 0;
   JobGeneration generation = {};
+  databases::ReaderMailbox* mailbox = nullptr;  // of a mirror
 
   /// Connects and reads until the task stops. Returns only in the mode SnapshotOnly.
   void run(Feed<CapturedBatch>& feed);
@@ -50,6 +52,9 @@ class CaptureSession {
   TrackedTable& edit(const TableName& name);
   void forget(const TableName& name);
   Ancestors ancestors(const TrackedTable& table) const;
+
+  /// Whether a mirror holds a table that it cannot capture, instead of failing.
+  bool holds_tables() const;
 
   /// Adds a change that is not a row.
   void emit(const Scan& scan, const TableName& name, DatabaseAction action, std::string_view definition = {});

@@ -4,19 +4,29 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/connectors/mirror_control.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
 #include <weir/dataflow/fencing_token.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/mysql/capture_session.hpp>
+#include <weir/mysql/mirror_source.hpp>
 
 namespace weir::mysql::cdc {
 namespace {
 
 bool has_started(const CaptureState& state, const Scan& scan) { return std::ranges::count(state.position.scans, scan.name) > 0; }
 
+/// Both are null unless the capture is a mirror's.
+struct MirrorParts {
+  std::shared_ptr<databases::ReaderMailbox> mailbox;
+  std::shared_ptr<databases::MirrorControl> control;
+};
+
 class CaptureReader final : public AnySplitReader {
  public:
-  CaptureReader(const CaptureOptions& options, CaptureState& state, const SplitPosition& from, OperatorContext& context)
+  CaptureReader(const CaptureOptions& options, CaptureState& state, const SplitPosition& from, OperatorContext& context, MirrorParts mirror)
       : scans_(options.scans),
+        mirror_(std::move(mirror)),
         state_(state),
         context_(context),
         changes_(from.record),
@@ -25,20 +35,28 @@ class CaptureReader final : public AnySplitReader {
                  .name = context.name(),
                  .metrics = context.metrics(),
                  .published = state,
-                 .generation = job_generation(context)},
-        feed_(context, [this](Feed<CapturedBatch>& feed) { capture_.run(feed); }) {}
+                 .generation = job_generation(context),
+                 .mailbox = mirror_.mailbox.get()},
+        feed_(context, [this](Feed<CapturedBatch>& feed) { capture_.run(feed); }) {
+    show_stale_tables();
+  }
 
   /// Emits one captured batch whatever the limit is, because only the end of a batch has a position.
   ReadResult read_any(AnyBatch& batch, std::size_t /*max_records*/) override {
+    if (mirror_.control && emit_own_records(batch)) return ReadResult::more();
     while (const CapturedBatch* captured = feed_.next()) {
       const std::string file = state_.position.file;
       captured->update.apply_to(state_);
+      if (!mirror_.control && !captured->update.tables.empty()) show_stale_tables();
       // The server purges whole files, so the stored position must follow even while only other tables change.
       if (state_.position.file != file) context_.task_services().note_change();
       if (captured->entries.empty() && !captured->stores_position) continue;
       // While the source is behind, a table without records is not idle.
       if (!feed_.caught_up()) context_.forward({SplitEvent::Kind::Opened, split_, nullptr, SplitEvent::Input::OneSplit});
+      const std::size_t first = batch.size();
       emit(*captured, batch);
+      for (std::size_t index = first; mirror_.control && index < changes_of(batch).size(); ++index)
+        mirror_.control->observe(changes_of(batch)[index]);
       return captured->stores_position ? ReadResult::store_position() : ReadResult::more();
     }
     for (const auto& output : outputs_) output->finish(nullptr);
@@ -54,6 +72,22 @@ class CaptureReader final : public AnySplitReader {
   }
 
  private:
+  static std::vector<DatabaseChange>& changes_of(AnyBatch& batch) { return static_cast<Batch<DatabaseChange>&>(batch).records.own(); }
+
+  bool emit_own_records(AnyBatch& batch) {
+    std::vector<DatabaseChange> records = mirror_.control->take_records();
+    std::ranges::move(records, std::back_inserter(changes_of(batch)));
+    changes_ += std::ssize(records);
+    return !records.empty();
+  }
+
+  void show_stale_tables() const {
+    const auto is_stale = [](const auto& scan) { return scan.second.has_stale_rows; };
+    const auto tables =
+        std::ranges::count_if(state_.tables, [&](const auto& table) { return std::ranges::any_of(table.second.scans, is_stale); });
+    if (tables > 0) drift::show(context_.metrics(), drift::kTablesWithStaleRows, static_cast<double>(tables));
+  }
+
   void emit(const CapturedBatch& captured, AnyBatch& first) {
     std::vector<BatchPtr> batches(scans_.size());
     binlog::EventBytes rows{captured.rows};
@@ -76,6 +110,7 @@ class CaptureReader final : public AnySplitReader {
   }
 
   const std::vector<Scan>& scans_;
+  const MirrorParts mirror_;
   CaptureState& state_;
   OperatorContext& context_;
   const std::shared_ptr<const std::string> split_ = std::make_shared<const std::string>(CaptureSplit::kName);  // shared with the batches
@@ -95,6 +130,10 @@ void CaptureSplit::check_login() const {
 void CaptureSplit::begin(OperatorContext& context, std::vector<std::string> /*known*/) {
   std::vector<CaptureState>& stored = context.state().list<CaptureState>("capture", ChunkKind::Union);
   stored.resize(context.task() == 0 ? 1 : 0);
+  if (options_.mirror) {
+    mailbox_ = std::make_shared<databases::ReaderMailbox>();
+    control_ = std::make_shared<databases::MirrorControl>(*options_.mirror, mirror_source(options_, stored, *mailbox_), mailbox_, context);
+  }
   if (stored.empty()) return;
   state_ = &stored.front();
   if (std::ranges::none_of(options_.scans, [&](const Scan& scan) { return has_started(*state_, scan); })) *state_ = {};
@@ -117,7 +156,7 @@ std::uint64_t CaptureSplit::log_offset() const {
 
 std::unique_ptr<AnySplitReader> CaptureSplit::open_capture(const SplitPosition& from, OperatorContext& context) {
   WEIR_CHECK(state_ != nullptr, "only the first task reads the binary log:", context.task());
-  return std::make_unique<CaptureReader>(options_, *state_, from, context);
+  return std::make_unique<CaptureReader>(options_, *state_, from, context, MirrorParts{mailbox_, control_});
 }
 
 }  // namespace weir::mysql::cdc

@@ -5,6 +5,11 @@
 #include <weir/dataflow/source_transactions.hpp>
 #include <weir/mysql/capture_options.hpp>
 
+namespace weir::databases {
+class MirrorControl;
+class ReaderMailbox;
+}  // namespace weir::databases
+
 namespace weir::mysql::cdc {
 
 struct CaptureState;
@@ -28,7 +33,9 @@ class CaptureSplit : public LogSplits, public SourceTransactions {
 
  private:
   const CaptureOptions options_;
-  CaptureState* state_ = nullptr;  // null in the other tasks
+  CaptureState* state_ = nullptr;                      // null in the other tasks
+  std::shared_ptr<databases::ReaderMailbox> mailbox_;  // these two of a mirror; owned with the reader
+  std::shared_ptr<databases::MirrorControl> control_;
 };
 
 /// T is the record of the first scan.

@@ -21,7 +21,7 @@ void apply_entries(const auto& changes, auto& entries) {
 bool CaptureState::is_copying() const {
   for (const auto& [name, table] : tables) {
     for (const auto& [scan, progress] : table.scans) {
-      if (table.exists && progress.is_copying) return true;
+      if (table.exists && progress.is_copying && !progress.in_background) return true;
     }
   }
   return false;

@@ -18,8 +18,9 @@ struct LogPosition {
   std::map<std::string, std::map<std::string, std::uint64_t>> partial;
   bool is_at_start = true;         // no transaction has passed the filters of MySqlStart yet
   std::vector<std::string> scans;  // those whose tables have been listed
+  bool has_copied = false;         // the first copy of a mirror has ended
 };
-WEIR_LAZY_RECORD(LogPosition, server, gtids, file, offset, file_created, partial, is_at_start, scans);
+WEIR_LAZY_RECORD(LogPosition, server, gtids, file, offset, file_created, partial, is_at_start, scans, has_copied);
 
 /// How far one scan has read one table.
 struct ScanProgress {
@@ -31,10 +32,18 @@ struct ScanProgress {
   std::vector<std::string> order_columns = {};
   std::string order_signature = {};
   std::string definition = {};  // packed; the last one that the scan has seen
+  bool has_stale_rows = false;  // the results keep rows that the source has changed without logging them
 
-  bool has_rows() const { return !is_copying || !last_key.empty(); }
+  // These concern only mirrors.
+  bool in_background = false;  // the other tables do not wait for its copy
+  bool is_skipped = false;
+  std::string fault = {};  // why it is held
+
+  bool is_suspended() const { return is_skipped || !fault.empty(); }
+  bool has_rows() const { return !is_suspended() && (!is_copying || !last_key.empty()); }
 };
-WEIR_LAZY_RECORD(ScanProgress, is_copying, has_copied_rows, has_sent_copy_begin, last_key, order_columns, order_signature, definition);
+WEIR_LAZY_RECORD(ScanProgress, is_copying, has_copied_rows, has_sent_copy_begin, last_key, order_columns, order_signature, definition,
+                 has_stale_rows, in_background, is_skipped, fault);
 
 /// A table that a scan reads, or one that was created beside such tables and may be renamed to one of them.
 struct TrackedTable {
@@ -52,6 +61,7 @@ struct CaptureState {
   std::map<std::string, std::string> collations;  // the defaults of databases
   std::map<std::string, std::string> prepared;    // the held events of XA transactions, by XID
 
+  /// Copies in the background do not count.
   bool is_copying() const;
 };
 WEIR_LAZY_RECORD(CaptureState, position, tables, collations, prepared);

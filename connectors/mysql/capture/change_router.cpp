@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include <weir/base/mapped.hpp>
-#include <weir/encoding/ascii.hpp>
 
 namespace weir::mysql::cdc {
 namespace {
@@ -83,7 +82,8 @@ std::optional<TableSchema> ChangeRouter::schema_for(const TableName& name, const
   }
   schemas_.resolve();
   table = session_.find(name);
-  if (table == nullptr) return std::nullopt;
+  const auto is_suspended = [](const auto& scan) { return scan.second.is_suspended(); };
+  if (table == nullptr || std::ranges::all_of(table->scans, is_suspended)) return std::nullopt;
   if (table->is_known && table->schema.matches(logged)) return table->schema;
   if (table->is_known) schemas_.policy().on_unknown_schema(session_.edit(name));
   if (std::ranges::none_of(table->scans, [](const auto& scan) { return scan.second.has_rows(); })) return std::nullopt;
@@ -144,12 +144,12 @@ void ChangeRouter::route_rows(const binlog::Event& event, Transaction& transacti
   if (found == tables_.end()) binlog::fail_malformed("a row event has no table map");
   MappedTable& mapped = found->second;
   if (mapped.version != session_.version) bind(mapped);
-  mapped.version = session_.version;
+  if (std::exchange(mapped.version, session_.version) != session_.version) mapped.has_cascade_effects = cascades_.has_effects(mapped.name);
+  if (mapped.has_cascade_effects && mapped.bindings.empty() && rows.has_before && !rows.has_after && !rows.skips_foreign_keys)
+    cascades_.on_change(mapped.name, nullptr, {}, {});
   if (window && mapped.bindings.empty() && rows.has_before && window->ancestors.contains(mapped.name)) window->is_incomplete = true;
   if (mapped.bindings.empty()) return;
-  if (!rows.is_complete || event.type == binlog::EventType::PartialUpdate)
-    return schemas_.policy().on_unreadable_write(session_.edit(mapped.name),
-                                                 rows.is_complete ? "binlog_row_value_options = ''" : "binlog_row_image = FULL");
+  if (!rows.is_complete) return schemas_.policy().on_unreadable_write(session_.edit(mapped.name), "binlog_row_image = FULL");
   for (Binding& binding : mapped.bindings) {
     if (rows.columns != binding.decoder.columns()) binlog::fail_malformed("a row event does not match its table map");
     ChangeGroup& group =
@@ -159,12 +159,12 @@ void ChangeRouter::route_rows(const binlog::Event& event, Transaction& transacti
       group.transaction = transaction.gtid->number != 0 ? transaction.gtid->text() : LogOffset{start.file, start.offset}.text();
     }
     const std::size_t entries = session_.batch.entries.size();
-    decode(binding, rows, transaction);
+    decode(mapped, binding, rows, transaction);
     if (session_.batch.entries.size() == entries) session_.batch.groups.pop_back();
   }
 }
 
-void ChangeRouter::decode(Binding& binding, binlog::RowImages rows, Transaction& transaction) {
+void ChangeRouter::decode(const MappedTable& mapped, Binding& binding, binlog::RowImages rows, Transaction& transaction) {
   ReplayFilter filter;
   if (transaction.is_divisible)
     filter = {session_.state.position, transaction, binding.shape->name.text() + '\0' + binding.shape->scan->name};
@@ -173,8 +173,11 @@ void ChangeRouter::decode(Binding& binding, binlog::RowImages rows, Transaction&
     change_.before.clear();
     change_.after.clear();
     if (rows.has_before) binding.decoder.decode(rows.images, change_.before);
-    if (rows.has_after) binding.decoder.decode(rows.images, change_.after);
+    if (rows.has_partial_json) binding.decoder.decode_partial(rows.images, change_.before, change_.after);
+    else if (rows.has_after) binding.decoder.decode(rows.images, change_.after);
     if (!filter.admits_next() || row < transaction.skip_rows) continue;
+    if (mapped.has_cascade_effects && rows.has_before && !rows.skips_foreign_keys)
+      cascades_.on_change(mapped.name, binding.shape.get(), change_.before, change_.after);
     if (window && may_cascade_into_window(*binding.shape, change_)) window->is_incomplete = true;
     if (binding.progress->is_copying) during_copy.push_back(change_);
     else emit(change_.before, change_.after);
@@ -211,12 +214,7 @@ void ChangeRouter::route_during_copy(Binding& binding, const std::vector<RowPair
 
 bool ChangeRouter::may_cascade_into_window(const RowShape& shape, const RowPair& change) const {
   const auto ancestor = window->ancestors.find(shape.name);
-  if (ancestor == window->ancestors.end() || change.before.empty()) return false;
-  std::string_view before = change.before;
-  std::string_view after = change.after;
-  return after.empty() || std::ranges::any_of(shape.columns, [&](const Column& column) {
-           return databases::take_value(before) != databases::take_value(after) && ancestor->second.contains(ascii::lowercase(column.name));
-         });
+  return ancestor != window->ancestors.end() && !change.before.empty() && may_cascade(ancestor->second, shape, change.before, change.after);
 }
 
 void ChangeRouter::record_in_window(Binding& binding, const std::string& key, std::string_view row) {

@@ -4,6 +4,7 @@
 
 #include <unordered_map>
 
+#include <weir/mysql/cascade_effects.hpp>
 #include <weir/mysql/copy_order.hpp>
 #include <weir/mysql/image_decoder.hpp>
 #include <weir/mysql/schema_tracker.hpp>
@@ -50,6 +51,7 @@ class ChangeRouter {
     TableName name;
     std::uint64_t version = 0;
     std::vector<Binding> bindings;
+    bool has_cascade_effects = false;
   };
   struct RowPair {
     std::string before;
@@ -60,7 +62,7 @@ class ChangeRouter {
   std::optional<TableSchema> schema_for(const TableName& name, const std::vector<binlog::LoggedColumn>& logged);
   binlog::ImageDecoder make_decoder(const RowShape& shape, const std::vector<binlog::LoggedColumn>& logged);
   void route_rows(const binlog::Event& event, Transaction& transaction);
-  void decode(Binding& binding, binlog::RowImages rows, Transaction& transaction);
+  void decode(const MappedTable& mapped, Binding& binding, binlog::RowImages rows, Transaction& transaction);
   void route_during_copy(Binding& binding, const std::vector<RowPair>& changes);
   bool may_cascade_into_window(const RowShape& shape, const RowPair& change) const;
   void record_in_window(Binding& binding, const std::string& key, std::string_view row);
@@ -68,6 +70,7 @@ class ChangeRouter {
 
   CaptureSession& session_;
   SchemaTracker& schemas_;
+  CascadeEffects cascades_{session_};
   std::unordered_map<std::uint64_t, MappedTable> tables_;
   RowPair change_;
 };

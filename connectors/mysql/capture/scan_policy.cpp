@@ -1,6 +1,7 @@
 #include <weir/mysql/scan_policy.hpp>
 
 #include <algorithm>
+#include <array>
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/connector_terms.hpp>
@@ -13,7 +14,10 @@ namespace {
 
 using databases::TableDefinition;
 
-void restart_copy(ScanProgress& progress) { progress = {.is_copying = true, .definition = std::move(progress.definition)}; }
+void restart_copy(ScanProgress& progress) {
+  if (progress.is_suspended()) return;
+  progress = {.is_copying = true, .definition = std::move(progress.definition), .in_background = progress.in_background};
+}
 
 const databases::ColumnDefinition* column_named(const TableDefinition& table, const std::string& name) {
   const auto found = std::ranges::find_if(table.columns, [&](const auto& column) { return equals_ignoring_case(column.name, name); });
@@ -30,11 +34,20 @@ TableDefinition scanned_columns(const TrackedTable& table, const Scan& scan) {
   return scanned;
 }
 
+[[noreturn]] void refuse_stale_rows(const std::string& cause) {
+  throw PermanentFailure(cause + "; to continue with rows that may differ from the table, set 'scan.unlogged-changes' = 'warn'");
+}
+
 std::string column_title(const std::string& column, const TableName& table) {
   return "column '" + column + "' of table '" + table.text() + "'";
 }
 
 }  // namespace
+
+bool is_shadow_table(std::string_view name) {
+  constexpr auto kSuffixes = std::to_array<std::string_view>({"_gho", "_ghc", "_del", "_new", "_old"});
+  return name.starts_with('_') && std::ranges::any_of(kSuffixes, [&](std::string_view suffix) { return name.ends_with(suffix); });
+}
 
 TableDefinition ScanPolicy::definition_of(const TrackedTable& table) const {
   TableDefinition definition = table.schema.definition(table.name);
@@ -72,6 +85,7 @@ void ScanPolicy::check_scans(const TrackedTable& table, const std::vector<std::s
 }
 
 void ScanPolicy::announce(const TrackedTable& table, const Scan& scan, ScanProgress& progress, const std::vector<std::string>& rewritten) {
+  if (progress.is_suspended()) return;
   const TableDefinition definition = definition_of(table);
   const bool is_incompatible = !progress.definition.empty() && needs_copy(databases::unpack_definition(progress.definition), definition);
   if (is_incompatible || !rewritten.empty() || !CopyOrder::is_valid(progress, table.schema)) restart_copy(progress);
@@ -126,9 +140,14 @@ void ScanPolicy::check_zone(const TrackedTable& table, const Scan& scan, const S
 
 void ScanPolicy::warn_of_limits(const TrackedTable& table, const Scan& scan) {
   for (const ForeignKey& key : table.schema.foreign_keys) {
-    if (!key.cascades() || session_.server.logs_cascades() || (scan.is_mirror && session_.selects(scan, key.parent))) continue;
-    session_.capture.warn_once("table '" + table.name.text() + "' has a cascading foreign key to '" + key.parent.text() +
-                               "'; the server does not log cascaded changes, so the job will miss them");
+    const TrackedTable* const parent = session_.find(key.parent);
+    const bool is_skipped = parent != nullptr && parent->scans.contains(scan.name) && parent->scans.at(scan.name).is_suspended();
+    if (!key.cascades() || session_.server.logs_cascades() || (scan.is_mirror && session_.selects(scan, key.parent) && !is_skipped))
+      continue;
+    const std::string text = "table '" + table.name.text() + "' has a cascading foreign key to '" + key.parent.text() +
+                             "'; the server does not log cascaded changes, so the job will miss them";
+    if (scan.refuses_stale_rows) refuse_stale_rows(text);
+    session_.capture.warn_once(text);
   }
   for (const Column& column : table.schema.columns) {
     const auto may_be_garbled = [](const std::string& label) { return label.find('?') != std::string::npos; };
@@ -163,6 +182,9 @@ void ScanPolicy::on_rename(TrackedTable& from, TrackedTable& to) {
       to.scans.try_emplace(scan.name, was_read ? old->second : ScanProgress{.is_copying = scan.is_mirror || !scan.skips_snapshot});
     if (!was_read) continue;
     if (!scan.is_mirror) {
+      const bool is_stale = !is_shadow_table(to.name.table) && old->second.has_rows();
+      if (is_stale && scan.refuses_stale_rows) refuse_stale_rows("table '" + from.name.text() + "' was renamed");
+      if (is_stale) old->second.has_stale_rows = true;
       report_unlogged("table '" + from.name.text() + "' was renamed to '" + to.name.text() +
                       "'; the rows that were read stay in the results, and a table that takes its name is read without a snapshot");
       continue;
@@ -177,24 +199,33 @@ void ScanPolicy::on_rename(TrackedTable& from, TrackedTable& to) {
   }
 }
 
-void ScanPolicy::on_drop(const TrackedTable& table) {
-  for (const auto& [name, progress] : table.scans) {
+/// With the option drop_swap, pt-online-schema-change drops a table before it renames the copy.
+bool ScanPolicy::on_drop(TrackedTable& table) {
+  const TrackedTable* const copy = session_.find({table.name.database, "_" + table.name.table + "_new"});
+  const bool is_swapped = copy != nullptr && copy->exists;
+  for (auto& [name, progress] : table.scans) {
     const Scan& scan = session_.scan(name);
     if (progress.definition.empty()) continue;
     if (scan.is_mirror) session_.emit(scan, table.name, DatabaseAction::Drop);
+    else if (is_swapped)
+      report_unlogged("table '" + table.name.text() +
+                      "' was dropped beside its copy, which is read without a snapshot when it takes the name");
     else if (scan.is_one_table() && progress.has_copied_rows)
       throw session_.capture.lost("table '" + table.name.text() + "' of " + session_.server.title(), PositionLoss::Gone, "it was dropped");
-    else if (progress.has_rows()) report_deleted_rows(table.name, "was dropped");
+    else if (progress.has_rows()) report_deleted_rows(table.name, scan, progress, "was dropped");
   }
+  std::erase_if(table.scans,
+                [&](const auto& scan) { return session_.scan(scan.first).is_mirror || !(is_swapped || scan.second.has_stale_rows); });
+  return !table.scans.empty();
 }
 
-void ScanPolicy::on_truncate(const TrackedTable& table) {
+void ScanPolicy::on_truncate(TrackedTable& table) {
   ++session_.version;  // discards a chunk that was selected before
-  for (const auto& [name, progress] : table.scans) {
+  for (auto& [name, progress] : table.scans) {
     const Scan& scan = session_.scan(name);
     if (scan.is_mirror ? progress.definition.empty() : !progress.has_rows()) continue;
     if (scan.is_mirror || scan.reads_events) session_.emit(scan, table.name, DatabaseAction::Truncate);
-    else report_deleted_rows(table.name, "was truncated");
+    else report_deleted_rows(table.name, scan, progress, "was truncated");
   }
 }
 
@@ -202,11 +233,30 @@ void ScanPolicy::on_rewrite(TrackedTable& table) {
   // The new copy may lack rows, so the mirror's policy for TRUNCATE decides whether the target loses them.
   for (const auto& [name, progress] : table.scans) {
     const Scan& scan = session_.scan(name);
-    if (scan.is_mirror && !progress.definition.empty()) session_.emit(scan, table.name, DatabaseAction::Truncate);
+    if (scan.is_mirror && !progress.definition.empty()) session_.emit(scan, table.name, DatabaseAction::Truncate, kSomeRows);
   }
   copy_mirror_again(table);
-  if (std::ranges::any_of(table.scans, [](const auto& scan) { return scan.second.has_rows(); }))
-    report_deleted_rows(table.name, "was altered in a way that changes rows without logging them");
+  for (auto& [name, progress] : table.scans) {
+    if (progress.has_rows())
+      report_deleted_rows(table.name, session_.scan(name), progress, "was altered in a way that changes rows without logging them");
+  }
+}
+
+void ScanPolicy::suspend(TrackedTable& table, ScanProgress progress) {
+  const Scan& scan = session_.options.scans.front();
+  ScanProgress& present = table.scans[scan.name];
+  if (!present.definition.empty()) session_.emit(scan, table.name, DatabaseAction::Suspend);
+  present = std::move(progress);
+  ++session_.version;
+  if (table.is_known) on_schema(table);
+  for (const auto& [key, other] : session_.state.tables) {
+    if (other.is_known && std::ranges::count(other.schema.foreign_keys, table.name, &ForeignKey::parent) > 0) warn_of_limits(other, scan);
+  }
+}
+
+void ScanPolicy::hold(TrackedTable& table, const std::string& fault) {
+  suspend(table, {.fault = fault});
+  session_.capture.warn_once("table '" + table.name.text() + "' is held, and the others continue: " + fault);
 }
 
 void ScanPolicy::on_unreadable_write(TrackedTable& table, const std::string& setting) {
@@ -222,10 +272,12 @@ void ScanPolicy::report_unlogged(const std::string& text) {
   warn(session_.capture.name, text);
 }
 
-void ScanPolicy::report_deleted_rows(const TableName& name, const std::string& event) {
+void ScanPolicy::report_deleted_rows(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event) {
   const std::string text = "table '" + name.text() + "' " + event;
   if (session_.options.unlogged == MySqlUnlogged::Fail)
     throw PermanentFailure(text + "; to continue with the rows that were read, set .unlogged = MySqlUnlogged::Warn; or start over");
+  if (scan.refuses_stale_rows) refuse_stale_rows(text);
+  progress.has_stale_rows = true;
   report_unlogged(text + "; the rows that were read stay in the results");
 }
 

@@ -6,6 +6,9 @@
 
 namespace weir::mysql::cdc {
 
+/// Whether a name is one that gh-ost or pt-online-schema-change gives to its own tables.
+bool is_shadow_table(std::string_view name);
+
 class ScanPolicy {
  public:
   explicit ScanPolicy(CaptureSession& session) : session_(session) {}
@@ -17,11 +20,16 @@ class ScanPolicy {
   void on_unknown_schema(TrackedTable& table);
   /// Moves the progress of the scans.
   void on_rename(TrackedTable& from, TrackedTable& to);
-  void on_drop(const TrackedTable& table);
-  void on_truncate(const TrackedTable& table);
+  /// Returns true if a scan expects another table to take the name, and so keeps its progress.
+  bool on_drop(TrackedTable& table);
+  void on_truncate(TrackedTable& table);
   void on_rewrite(TrackedTable& table);
   /// A session has written the table without logging complete rows. `setting` is the one that it lacked.
   void on_unreadable_write(TrackedTable& table, const std::string& setting);
+  /// A mirror forgets the table. Unless the new progress is suspended, it copies the table again as a new one.
+  void suspend(TrackedTable& table, ScanProgress progress);
+  /// The same with a warning, for a table that cannot be captured.
+  void hold(TrackedTable& table, const std::string& fault);
 
  private:
   databases::TableDefinition definition_of(const TrackedTable& table) const;
@@ -31,7 +39,7 @@ class ScanPolicy {
   void warn_of_limits(const TrackedTable& table, const Scan& scan);
   void copy_mirror_again(TrackedTable& table);
   void report_unlogged(const std::string& text);
-  void report_deleted_rows(const TableName& name, const std::string& event);
+  void report_deleted_rows(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event);
 
   CaptureSession& session_;
 };

@@ -19,7 +19,10 @@ std::vector<TableName> SchemaTracker::list_tables() {
     session_.server.require_logged(database);
     session_.state.collations.try_emplace(database, collation);
     session_.batch.update.collations.try_emplace(database);
-    std::ranges::move(session_.server.tables(database), std::back_inserter(tables));
+    for (TableName& name : session_.server.tables(database)) {
+      invisible_.erase(name);
+      tables.push_back(std::move(name));
+    }
     for (const TableName& sequence : session_.server.sequences(database)) invisible_.insert(sequence);
   }
   return tables;
@@ -86,16 +89,34 @@ void SchemaTracker::resolve() {
   for (auto next = catalog_.begin(); next != catalog_.end();) {
     const auto entry = next++;
     if (entry->second.valid_from > session_.offset) continue;
-    adopt(entry->first, std::move(entry->second.schema));
+    adopt(entry->first, std::move(entry->second));
     catalog_.erase(entry);
+  }
+}
+
+SchemaTracker::CatalogEntry SchemaTracker::read_entry(const TableName& name) try {
+  CatalogEntry entry{{}, session_.server.current_schema(name), {}};
+  if (!entry.schema && session_.holds_tables()) entry.fault = session_.server.denial_of(name).value_or("");
+  return entry;
+} catch (const UnusableTable& unusable) {
+  if (!session_.holds_tables()) throw;
+  return {{}, std::nullopt, unusable.what()};
+}
+
+void SchemaTracker::retry_held_tables() {
+  for (const TableName& name : mapped(session_.state.tables, [](const auto& entry) { return entry.second.name; })) {
+    const TrackedTable& table = *session_.find(name);
+    if (table.scans.empty() || table.scans.begin()->second.fault.empty()) continue;
+    if (!read_entry(name).fault.empty() || session_.server.denial_of(name)) continue;
+    policy_.suspend(session_.edit(name), {.is_copying = true, .in_background = true});
   }
 }
 
 void SchemaTracker::read_catalog() {
   std::map<TableName, CatalogEntry> entries;
   for (const auto& [key, table] : session_.state.tables) {
-    if (table.exists && !table.is_known && !table.scans.empty() && !catalog_.contains(table.name))
-      entries[table.name].schema = session_.server.current_schema(table.name);
+    const bool is_read = std::ranges::any_of(table.scans, [](const auto& scan) { return !scan.second.is_suspended(); });
+    if (table.exists && !table.is_known && is_read && !catalog_.contains(table.name)) entries[table.name] = read_entry(table.name);
   }
   if (entries.empty()) return;
   std::map<TableName, LogOffset> changes = last_schema_changes(session_.server, session_.position());
@@ -103,8 +124,10 @@ void SchemaTracker::read_catalog() {
   catalog_.merge(entries);
 }
 
-void SchemaTracker::adopt(const TableName& name, std::optional<TableSchema> schema) {
+void SchemaTracker::adopt(const TableName& name, CatalogEntry entry) {
   if (const TrackedTable* found = session_.find(name); found == nullptr || !found->exists || found->is_known) return;
+  if (!entry.fault.empty()) return policy_.hold(session_.edit(name), entry.fault);
+  std::optional<TableSchema>& schema = entry.schema;
   if (!schema) {
     invisible_.insert(name);
     return drop(name);
@@ -143,7 +166,7 @@ void SchemaTracker::apply(const TableOperation& operation, const StatementContex
   if (table == nullptr || !table->exists) return;
   if (operation.kind == Alter) alter(operation, context);
   else if (operation.kind == Drop) drop(name);
-  else if (operation.kind == Truncate) policy_.on_truncate(*table);
+  else if (operation.kind == Truncate) policy_.on_truncate(session_.edit(name));
   else if (operation.kind == Rewrite) policy_.on_rewrite(session_.edit(name));
 }
 
@@ -177,7 +200,7 @@ void SchemaTracker::create(const TableOperation& operation, const StatementConte
   TrackedTable& table = session_.edit(name);
   table.exists = true;
   for (const Scan& scan : session_.options.scans) {
-    if (selects(scan)) table.scans[scan.name] = {};
+    if (selects(scan)) table.scans[scan.name] = {.has_stale_rows = table.scans[scan.name].has_stale_rows};
   }
   if (operation.other) {
     const TrackedTable* model = session_.find(*operation.other);
@@ -233,8 +256,11 @@ void SchemaTracker::rename(const TableName& from, const TableName& to) {
 }
 
 void SchemaTracker::drop(const TableName& name) {
-  policy_.on_drop(*session_.find(name));
-  session_.forget(name);
+  TrackedTable& table = session_.edit(name);
+  if (!policy_.on_drop(table)) return session_.forget(name);
+  table.exists = table.is_known = false;
+  table.schema = {};
+  ++session_.version;
 }
 
 void SchemaTracker::edit_references(const TableName& parent, const std::function<void(ForeignKey&)>& edit) {

@@ -25,18 +25,23 @@ class SchemaTracker {
   /// Finds those unknown schemas that can be found at this position. It is cheap if there are none.
   void resolve();
 
+  /// For a mirror: copies the tables that were held, and whose faults are gone.
+  void retry_held_tables();
+
   ScanPolicy& policy() { return policy_; }
 
  private:
   struct CatalogEntry {
     LogOffset valid_from;
     std::optional<TableSchema> schema;
+    std::string fault;  // why a mirror must hold the table
   };
 
   bool is_watched(const std::string& database) const;
   void start_scan(const Scan& scan, const std::vector<TableName>& tables);
+  CatalogEntry read_entry(const TableName& name);
   void read_catalog();
-  void adopt(const TableName& name, std::optional<TableSchema> schema);
+  void adopt(const TableName& name, CatalogEntry entry);
 
   void apply(const TableOperation& operation, const StatementContext& context);
   void apply_to_database(const TableOperation& operation, const binlog::Query& query);

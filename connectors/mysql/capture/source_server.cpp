@@ -52,14 +52,15 @@ SourceServer::SourceServer(MySqlServer address, const StopSignal& stop)
   for (const Tuple& row : connection_.run(
            "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'binlog_format', 'binlog_row_image', 'gtid_mode', 'read_only', "
            "'lower_case_table_names', 'binlog_expire_logs_seconds', 'expire_logs_days', 'log_slave_updates', 'log_replica_updates', "
-           "'innodb_native_foreign_keys')"))
+           "'innodb_native_foreign_keys', 'default_storage_engine', 'basedir')"))
     variables_[row.at(0).value_or("")] = row.at(1).value_or("");
   dialect_ = {.is_mariadb = connection_.is_mariadb(),
               .has_inline_references = connection_.version() >= (connection_.is_mariadb() ? 100500 : 90000),
               .folds_names = variable("lower_case_table_names") != "0"};
+  dialect_.default_engine = variable("default_storage_engine");
   id_ = server_id_of(connection_);
   identity_ = connection_.value(databases::server_identity_query(product())).value_or("");
-  check_settings();
+  managed_retention_ = read_managed_retention();
   load_collations();
 }
 
@@ -75,10 +76,13 @@ std::string SourceServer::variable(const std::string& name) const {
   return found == variables_.end() ? "" : found->second;
 }
 
-void SourceServer::check_settings() {
+std::vector<std::string> SourceServer::setting_problems() {
+  std::vector<std::string> problems;
   const auto require = [&](const std::string& name, const std::string& value) {
-    if (variable(name) != value)
-      throw PermanentFailure(title() + " has " + name + " = " + variable(name) + ", but change data capture needs " + name + " = " + value);
+    if (variable(name) == value) return;
+    problems.push_back(title() + " has " + name + " = " + variable(name) + ", but change data capture needs " + name + " = " + value);
+    if (variable("basedir").starts_with("/rdsdbbin/"))
+      problems.back() += name == "log_bin" ? " (enable automated backups; in Aurora, set binlog_format)" : " in its parameter group";
   };
   require("log_bin", "ON");
   require("binlog_format", "ROW");
@@ -86,6 +90,15 @@ void SourceServer::check_settings() {
   for (const char* name : {"log_replica_updates", "log_slave_updates"}) {
     if (variable(name) == "OFF" && is_replicating()) require(name, "ON");
   }
+  return problems;
+}
+
+/// Without a value, the service deletes a file as soon as it can. The user may lack the right to read the setting.
+std::optional<Duration> SourceServer::read_managed_retention() try {
+  const std::vector<Tuple> rows = connection_.run("SELECT value FROM mysql.rds_configuration WHERE name = 'binlog retention hours'");
+  return rows.empty() ? std::nullopt : std::optional<Duration>(std::chrono::hours(number_in(rows.front().at(0))));
+} catch (const ServerError&) {
+  return std::nullopt;
 }
 
 void SourceServer::load_collations() {
@@ -100,6 +113,7 @@ void SourceServer::load_collations() {
 }
 
 std::optional<Duration> SourceServer::retention() const {
+  if (managed_retention_) return managed_retention_;
   const std::chrono::seconds time(
       std::max(number_in(variable("binlog_expire_logs_seconds")), number_in(variable("expire_logs_days")) * 86400));
   return time.count() > 0 ? std::optional<Duration>(time) : std::nullopt;
@@ -193,11 +207,20 @@ std::optional<TableSchema> SourceServer::current_schema(const TableName& name) {
     context.take_table(in);
     return created_schema(name, in, context, {});
   } catch (const ServerError& error) {
+    if (error.code() == ER_TABLEACCESS_DENIED_ERROR) throw UnusableTable("table '" + name.text() + "' cannot be captured: " + error.what());
     if (error.code() != ER_NO_SUCH_TABLE && error.code() != ER_BAD_DB_ERROR) throw;
     return std::nullopt;
   } catch (const UnknownSyntax& error) {
-    throw PermanentFailure("table '" + name.text() + "' of " + title() + " cannot be captured: " + error.what());
+    throw UnusableTable("table '" + name.text() + "' of " + title() + " cannot be captured: " + error.what());
   }
+}
+
+std::optional<std::string> SourceServer::denial_of(const TableName& name) try {
+  connection_.run("SELECT * FROM " + quote_table(name) + " LIMIT 0");
+  return std::nullopt;
+} catch (const ServerError& error) {
+  const bool is_denied = error.code() == ER_TABLEACCESS_DENIED_ERROR || error.code() == ER_COLUMNACCESS_DENIED_ERROR;
+  return is_denied ? std::optional<std::string>(error.what()) : std::nullopt;
 }
 
 std::string SourceServer::collation(std::uint32_t number) const {

@@ -9,9 +9,14 @@ namespace weir::mysql::cdc {
 
 using binlog::LogOffset;
 
+class UnusableTable : public PermanentFailure {
+ public:
+  using PermanentFailure::PermanentFailure;
+};
+
 class SourceServer {
  public:
-  /// `address` has one host. Throws PermanentFailure if the server's settings do not allow capture.
+  /// `address` has one host.
   SourceServer(MySqlServer address, const StopSignal& stop);
 
   Connection& connection() { return connection_; }
@@ -30,6 +35,8 @@ class SourceServer {
   bool logs_cascades() const { return variable("innodb_native_foreign_keys") == "OFF"; }
   /// How long log files are kept; empty if they do not expire.
   std::optional<Duration> retention() const;
+  /// The settings that do not allow capture, each with its remedy.
+  std::vector<std::string> setting_problems();
   bool is_replicating();
   bool is_read_only() const { return variable("read_only") != "OFF"; }
 
@@ -46,8 +53,10 @@ class SourceServer {
   std::vector<TableName> tables(const std::string& database);
   /// MariaDB logs the changes of its sequences like those of tables.
   std::vector<TableName> sequences(const std::string& database);
-  /// Empty unless it is a base table that the user can see.
+  /// Empty unless it is a base table that the user can see. Throws UnusableTable.
   std::optional<TableSchema> current_schema(const TableName& name);
+  /// The server's error if it denies the user a SELECT of the table, as it does for a missing table without a privilege on its database.
+  std::optional<std::string> denial_of(const TableName& name);
   bool has_consistent_reads(const TableName& name);
 
   /// Empty for an unknown number.
@@ -58,7 +67,7 @@ class SourceServer {
 
  private:
   std::string variable(const std::string& name) const;
-  void check_settings();
+  std::optional<Duration> read_managed_retention();
   void load_collations();
   Tuple log_status();
   std::vector<Tuple> describe(const TableName& name);
@@ -70,6 +79,7 @@ class SourceServer {
   std::string id_;
   std::string identity_;
   std::map<std::string, std::string> variables_;
+  std::optional<Duration> managed_retention_;  // Amazon RDS has a setting of its own
   std::map<std::uint32_t, std::string> collations_;
   std::map<std::string, binlog::CharacterSet> character_sets_;
 };

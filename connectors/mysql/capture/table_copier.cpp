@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <mysqld_error.h>
+
 #include <weir/base/mapped.hpp>
 #include <weir/mysql/hashed_rows.hpp>
 #include <weir/mysql/log_search.hpp>
@@ -104,6 +106,11 @@ std::optional<ChunkWindow> TableCopier::read(const std::function<void()>& select
   } catch (const ServerError& error) {
     // The query may have failed because of DDL that the capture has not read yet.
     constexpr auto kSchemaErrors = std::to_array<unsigned>({1049, 1054, 1146, 1176, 1267, 1525});
+    if ((error.code() == ER_TABLEACCESS_DENIED_ERROR || error.code() == ER_COLUMNACCESS_DENIED_ERROR) && session_.holds_tables()) {
+      view_.reset();
+      ScanPolicy(session_).hold(session_.edit(name), error.what());
+      return std::nullopt;
+    }
     if (std::ranges::count(kSchemaErrors, error.code()) == 0) throw;
     view_.reset();
     log_.catch_up();
@@ -190,8 +197,15 @@ void TableCopier::publish(std::string last_key) {
 void TableCopier::finish() {
   const RowShape& shape = *copy_->shape;
   ScanProgress& progress = session_.edit(shape.name).scans[shape.scan->name];
-  progress = {.has_copied_rows = true, .definition = std::move(progress.definition)};
+  progress = {.has_copied_rows = true, .definition = std::move(progress.definition), .has_stale_rows = progress.has_stale_rows};
   if (shape.scan->is_mirror) session_.emit(*shape.scan, shape.name, DatabaseAction::CopyEnd);
+  // The cascades that have passed through the table meanwhile have missed the children of its uncopied rows.
+  if (session_.state.position.has_copied && !copy_->ancestors.empty()) {
+    for (const auto& [key, other] : session_.state.tables) {
+      if (!other.scans.empty() && session_.ancestors(other).contains(shape.name))
+        session_.capture.mailbox->suspect(databases::table_id({}, other.name.table), databases::Suspicion::Orphans);
+    }
+  }
   ++session_.version;
   session_.flush();
 }

@@ -3,36 +3,78 @@
 #include <algorithm>
 #include <array>
 
-namespace weir::mysql {
+#include <weir/base/parse_whole.hpp>
+#include <weir/encoding/base64.hpp>
 
-void create_ddl_journal(Connection& server) {
+namespace weir::mysql {
+namespace {
+
+struct JournalEntry {
+  databases::SchemaVersion table = 0;
+  std::string text;
+  std::string error = {};
+
+  static JournalEntry parse(const std::string& stored) {
+    const std::size_t end = stored.find(" */ ");
+    if (!stored.starts_with("/* ") || end == std::string::npos) return {0, stored};
+    const std::string_view comment = std::string_view(stored).substr(3, end - 3);
+    const std::size_t space = std::min(comment.find(' '), comment.size());
+    return {parse_whole<databases::SchemaVersion>(comment.substr(0, space)).value_or(0), stored.substr(end + 4),
+            bytes_from_base64(comment.substr(std::min(space + 1, comment.size()))).value_or("")};
+  }
+
+  std::string literal() const {
+    std::string stored = "/* " + std::to_string(table);
+    if (!error.empty()) append_base64(stored += ' ', error);
+    return quote_text(stored + " */ " + text);
+  }
+};
+
+}  // namespace
+
+DdlJournal::DdlJournal(Connection& server) : server_(server) {
   server.run(
       "CREATE TABLE IF NOT EXISTS weir_mirror_ddl (step int PRIMARY KEY, started bool NOT NULL, statement longtext NOT NULL) "
       "ENGINE = InnoDB CHARACTER SET utf8mb4");
 }
 
-void add_to_ddl_journal(Connection& server, const std::vector<std::string>& statements) {
-  for (std::size_t step = 0; step < statements.size(); ++step)
-    server.run("INSERT INTO weir_mirror_ddl VALUES (" + std::to_string(step) + ", false, " + quote_text(statements[step]) + ")");
+void DdlJournal::add(const std::vector<databases::TableStatement>& statements) {
+  std::uint64_t step = std::stoull(server_.value("SELECT MAX(step) FROM weir_mirror_ddl").value_or("0"));
+  for (const auto& [table, text] : statements)
+    server_.run("INSERT INTO weir_mirror_ddl VALUES (" + std::to_string(++step) + ", false, " + JournalEntry{table, text}.literal() + ")");
 }
 
-void complete_ddl_journal(Connection& server) {
-  // The table, column or index exists already, or no longer.
-  constexpr auto kSignsOfRepetition = std::to_array<unsigned>({1050, 1054, 1060, 1061, 1091, 1146});
-  for (const Tuple& row : server.run("SELECT step, started, statement FROM weir_mirror_ddl ORDER BY step")) {
+void DdlJournal::discard(databases::SchemaVersion table) {
+  server_.run("DELETE FROM weir_mirror_ddl WHERE statement LIKE '/* " + std::to_string(table) + " %'");
+  failures_.erase(table);
+}
+
+/// A statement that is not DDL is committed together with its removal.
+void DdlJournal::complete(const std::set<databases::SchemaVersion>& retried) {
+  // The table, column, index or key exists already, or no longer.
+  constexpr auto kSignsOfRepetition = std::to_array<unsigned>({1050, 1054, 1060, 1061, 1068, 1091, 1146});
+  failures_.clear();
+  for (const Tuple& row : server_.run("SELECT step, started, statement FROM weir_mirror_ddl ORDER BY step")) {
+    JournalEntry entry = JournalEntry::parse(row[2].value());
+    if (!entry.error.empty() && entry.table != 0 && !retried.contains(entry.table)) failures_.try_emplace(entry.table, entry.error);
+    if (failures_.contains(entry.table)) continue;
     const std::string where = " WHERE step = " + row[0].value();
-    server.run("UPDATE weir_mirror_ddl SET started = true" + where);
+    const std::string removal = "DELETE FROM weir_mirror_ddl" + where + "; COMMIT";
+    const bool is_ddl = !entry.text.starts_with("INSERT") && !entry.text.starts_with("UPDATE") && !entry.text.starts_with("DELETE");
+    if (is_ddl) server_.run("UPDATE weir_mirror_ddl SET started = true" + where);
     try {
-      server.run(row[2].value());
+      server_.run("BEGIN; " + entry.text + "; " + removal);
     } catch (const ServerError& error) {
-      if (row[1] == "0" || std::ranges::count(kSignsOfRepetition, error.code()) == 0) {
-        server.run("UPDATE weir_mirror_ddl SET started = false" + where);
-        throw PermanentFailure(std::string(error.what()) +
-                               "; remove the cause or correct the statement in the table weir_mirror_ddl, and " +
-                               "resume the job: " + *row[2]);
+      server_.run("ROLLBACK");
+      if (row[1] != "0" && std::ranges::count(kSignsOfRepetition, error.code()) > 0) {
+        server_.run(removal);
+        continue;
       }
+      entry.error = std::string(error.what()) + "; remove the cause, or correct the statement in the table weir_mirror_ddl: " + entry.text;
+      server_.run("UPDATE weir_mirror_ddl SET started = false, statement = " + entry.literal() + where);
+      if (entry.table == 0) throw PermanentFailure(entry.error);
+      failures_[entry.table] = entry.error;
     }
-    server.run("DELETE FROM weir_mirror_ddl" + where);
   }
 }
 

@@ -156,6 +156,12 @@ class MirrorDialect final : public databases::TargetDialect {
            joined(mapped(columns, [](const std::string& name) { return name + " = VALUES(" + name + ")"; }), ", ");
   }
 
+  std::string merge(const std::string& into, const std::string& from, const std::vector<std::string>& key,
+                    const std::vector<std::string>& columns) const override {
+    const std::string list = joined(columns, ", ");
+    return "INSERT INTO " + into + " (" + list + ") SELECT " + list + " FROM " + from + on_conflict(key, columns);
+  }
+
   databases::Statements create_table(const TargetName& table, const std::string& elements) const override {
     return {"CREATE TABLE " + quoted(table) + " (" + elements + ") ENGINE = InnoDB ROW_FORMAT = DYNAMIC COMMENT = '" +
             databases::hashed_name("weir_mirror", table.name) + "'"};
@@ -174,6 +180,19 @@ class MirrorDialect final : public databases::TargetDialect {
   /// A key column stays NOT NULL, and the session's explicit_defaults_for_timestamp keeps the others nullable.
   std::string change_type(const std::string& table, const TargetColumn& column) const override {
     return "ALTER TABLE " + table + " MODIFY COLUMN " + column.name + " " + column.declared;
+  }
+
+  std::string index_part(const TargetColumn& column) const override {
+    constexpr std::uint32_t kPrefixCharacters = 100;  // seven such columns fit into an index
+    const bool is_long = column.declared.starts_with("var") && column.source.size > kPrefixCharacters;
+    return column.name +
+           (is_long || is_large_object(column.declared, column.source.kind) ? "(" + std::to_string(kPrefixCharacters) + ")" : "");
+  }
+
+  databases::Statements drop_key(const std::string& table, const std::vector<TargetColumn>& key) const override {
+    std::string statement = "ALTER TABLE " + table + " DROP PRIMARY KEY";
+    for (const TargetColumn& column : key) statement += ", MODIFY COLUMN " + column.name + " " + column.declared + " NULL";
+    return {statement};
   }
 
  private:

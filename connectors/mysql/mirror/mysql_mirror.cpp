@@ -1,6 +1,10 @@
 #include <weir/mysql/mysql_mirror.hpp>
 
+#include <algorithm>
+
 #include <weir/connectors/database_mirror.hpp>
+#include <weir/mysql/checksum_reader.hpp>
+#include <weir/mysql/column_literal.hpp>
 #include <weir/mysql/ddl_journal.hpp>
 #include <weir/mysql/marker_table.hpp>
 #include <weir/mysql/mirror_dialect.hpp>
@@ -23,9 +27,12 @@ Connection& with_created_database(Connection& server, const std::string& databas
 class MirrorDatabase final : public databases::TargetDatabase {
  public:
   MirrorDatabase(const MySqlServer& server, const PublisherContext& context)
-      : session_(without_database(server), server.database, context),
+      : address_(server),
+        stop_(context.stop),
+        session_(without_database(server), server.database, context),
         server_(with_created_database(session_.connection(), server.database)),
         markers_(server_, {server.database, "weir_markers"}, context.sink),
+        journal_(server_),
         lock_(quote_text(databases::hashed_name("weir_mirror", server.database))) {
     const auto product = server_.is_mariadb() ? databases::Product::MariaDb : databases::Product::MySql;
     properties_ = {server_.title(), server_.value(databases::server_identity_query(product)).value_or(""), server.database, "weir_mirror"};
@@ -34,12 +41,20 @@ class MirrorDatabase final : public databases::TargetDatabase {
     if (server_.value("SELECT @@explicit_defaults_for_timestamp + 0") != "1") server_.run("SET explicit_defaults_for_timestamp = 1");
     create_if_missing(server_, {server.database, properties_.catalog},
                       "id BIGINT PRIMARY KEY, checksum BIGINT NOT NULL, entry LONGTEXT NOT NULL");
-    create_ddl_journal(server_);
   }
 
   const Properties& properties() const override { return properties_; }
   const databases::TargetDialect& dialect() const override { return *dialect_; }
-  Rows run(const std::string& statements) override { return server_.run(statements); }
+  Rows run(const std::string& statements) override {
+    using Of = databases::Rejection::Of;
+    if (statements.size() > server_.max_statement_bytes())
+      throw databases::Rejection(server_.title() + ": a row exceeds max_allowed_packet", Of::Row);
+    try {
+      return server_.run(statements);
+    } catch (const ServerError& error) {
+      throw databases::Rejection(error.what(), is_caused_by_values(error) ? Of::Row : Of::Table);
+    }
+  }
 
   databases::ExistingTable describe(const databases::TargetName& table) override {
     databases::ExistingTable found;
@@ -49,7 +64,11 @@ class MirrorDatabase final : public databases::TargetDatabase {
       found.types[row[0].value()] = row[1].value() + (row[2] ? " COLLATE " + *row[2] : "");
       if (row[3] == "PRI") found.key.push_back(*row[0]);
     }
-    if (!found.types.empty()) require_transactions(server_, {properties_.database, table.name});
+    try {
+      if (!found.types.empty()) require_transactions(server_, {properties_.database, table.name});
+    } catch (const PermanentFailure& failure) {
+      throw databases::Rejection(failure.what());
+    }
     return found;
   }
 
@@ -66,20 +85,57 @@ class MirrorDatabase final : public databases::TargetDatabase {
     return !run("SHOW INDEX FROM " + dialect_->quoted(table) + " WHERE Non_unique = 0 AND Key_name <> 'PRIMARY'").empty();
   }
 
+  /// Views and grants refer to a name, so they do not count. The mirror's own indexes have names that begin with weir_.
+  databases::Additions additions_to(const databases::TargetName& table) override {
+    const std::string names = " = " + quote_text(properties_.database) + " AND table_name = " + quote_text(table.name);
+    const Rows found = run(
+        "SELECT 1 FROM information_schema.statistics WHERE index_name <> 'PRIMARY' AND LEFT(index_name, 5) <> 'weir_' AND table_schema" +
+        names + " UNION ALL SELECT 1 FROM information_schema.partitions WHERE partition_name IS NOT NULL AND table_schema" + names +
+        " UNION ALL SELECT 1 FROM information_schema.triggers WHERE event_object_schema = " + quote_text(properties_.database) +
+        " AND event_object_table = " + quote_text(table.name));
+    return found.empty() ? databases::Additions::None : databases::Additions::Some;
+  }
+
+  bool has(databases::OptionalTable table) override { return has_table(server_, name_of(table)); }
+
+  /// DDL on this connection would commit.
+  void create(databases::OptionalTable table) override {
+    if (has(table)) return;
+    Connection(address_, stop_, Connection::Access::Write)
+        .run("CREATE TABLE IF NOT EXISTS " + name_of(table) +
+             (table == databases::OptionalTable::Backlog
+                  ? " (place BIGINT, source_table BIGINT, mirror BIGINT NOT NULL, commit_number BIGINT NOT NULL, bytes INT NOT NULL, "
+                    "content LONGTEXT NOT NULL, PRIMARY KEY (place, source_table))"
+                  : " (id BIGINT PRIMARY KEY, mirror BIGINT NOT NULL, source_table BIGINT NOT NULL, table_name TEXT NOT NULL, "
+                    "action TEXT NOT NULL, row_text LONGTEXT NOT NULL, error TEXT NOT NULL, rejected_at DATETIME NOT NULL)") +
+             " ENGINE = InnoDB CHARACTER SET utf8mb4");
+  }
+
   void begin() override {
     // With the short timeout, a frozen worker loses its locks.
     if (server_.value("SET wait_timeout = 30; SELECT GET_LOCK(" + lock_ + ", 10)") != "1")
       throw Failure(server_.title() + ": another mirror is writing to the database '" + properties_.database + "'");
-    complete_ddl_journal(server_);
-    run("BEGIN");
+    journal_.complete();
+    server_.run("BEGIN");
   }
-  void alter(const databases::Statements& statements) override {
-    add_to_ddl_journal(server_, statements);
-    run("COMMIT");
-    complete_ddl_journal(server_);
-    run("BEGIN");
+
+  void alter(const std::vector<databases::TableStatement>& statements) override {
+    const auto known = journal_.failures();
+    journal_.add(statements);
+    complete_journal({});
+    for (const auto& [table, error] : journal_.failures()) {
+      if (!known.contains(table)) throw databases::TableFault(table, error);
+    }
   }
-  void commit() override { run("COMMIT; DO RELEASE_LOCK(" + lock_ + "); SET wait_timeout = 2147483"); }
+
+  std::map<databases::SchemaVersion, std::string> failed_alterations() override { return journal_.failures(); }
+  void retry_alterations(const std::set<databases::SchemaVersion>& tables) override {
+    if (std::ranges::any_of(journal_.failures(), [&](const auto& failure) { return tables.contains(failure.first); }))
+      complete_journal(tables);
+  }
+  void discard_alterations(databases::SchemaVersion table) override { journal_.discard(table); }
+  void commit() override { end("COMMIT"); }
+  void roll_back() override { end("ROLLBACK"); }
 
   std::uint64_t marker(const std::string& lane) override {
     return std::stoull(server_.value("SELECT MAX(number) FROM weir_markers WHERE lane = " + quote_text(lane)).value_or("0"));
@@ -90,6 +146,14 @@ class MirrorDatabase final : public databases::TargetDatabase {
   DatabaseSession& spill_session() override { return session_; }
 
  private:
+  void complete_journal(const std::set<databases::SchemaVersion>& retried) {
+    server_.run("COMMIT");
+    journal_.complete(retried);
+    server_.run("BEGIN");
+  }
+
+  void end(const std::string& statement) { server_.run(statement + "; DO RELEASE_LOCK(" + lock_ + "); SET wait_timeout = 2147483"); }
+
   std::set<std::string> collations() {
     const bool has_full_names = server_.is_mariadb() && server_.version() >= 101001;
     const std::string column = has_full_names ? "full_collation_name" : "collation_name";
@@ -99,9 +163,12 @@ class MirrorDatabase final : public databases::TargetDatabase {
     return names;
   }
 
+  const MySqlServer address_;
+  const StopSignal& stop_;
   SinkSession session_;
   Connection& server_;
   MarkerTable markers_;
+  DdlJournal journal_;
   const std::string lock_;
   std::unique_ptr<databases::TargetDialect> dialect_;
   Properties properties_;
@@ -119,6 +186,12 @@ databases::MirrorWriterPtr MySqlMirror::writer() const {
     const mysql::Connection login(address, stop);
   };
   return databases::make_database_mirror(connect, policy, buffer_bytes, check);
+}
+
+MirrorSourceOptions MySqlMirror::source_options() const {
+  return MirrorSourceOptions::for_database(policy, [address = server](const StopSignal& stop) {
+    return mysql::make_checksum_reader(std::make_unique<mysql::Connection>(address, stop, mysql::Connection::Access::Write));
+  });
 }
 
 }  // namespace weir

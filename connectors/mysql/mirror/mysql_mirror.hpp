@@ -6,6 +6,7 @@
 #pragma once
 
 #include <weir/connectors/mirror_writer.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/mysql/mysql_server.hpp>
 
 namespace weir {
@@ -24,6 +25,8 @@ struct MySqlMirror {
     return writer();
   }
   databases::MirrorWriterPtr writer() const;
+  /// For the source's field `mirror`, with which it holds and copies single tables, and can verify the target.
+  MirrorSourceOptions source_options() const;
 };
 
 }  // namespace weir

@@ -69,7 +69,7 @@ class ColumnParser {
     if (in_.take("national") || in_.at("nchar|nvarchar")) collation_.character_set = "utf8";
     if (in_.at("bool|boolean")) column_.length = 1;
     if (in_.at("serial")) {
-      column_.is_unsigned = result_.is_computed = true;
+      column_.is_unsigned = column_.is_auto_increment = true;
       column_.nullable = false;
     }
     if ((context_.sql_mode & kRealAsFloat) != 0 && in_.take("real")) column_.type = "float";
@@ -117,7 +117,8 @@ class ColumnParser {
     if (in_.at("auto_increment|serial default value|primary key|key")) column_.nullable = false;
     if (in_.take("not null")) column_.nullable = false;
     else if (in_.take("null")) is_explicitly_nullable_ = true;
-    else if (in_.take("auto_increment|serial default value|as")) result_.is_computed = true;
+    else if (in_.take("auto_increment|serial default value")) column_.is_auto_increment = true;
+    else if (in_.take("as")) column_.is_generated = true;
     else if (in_.take("primary key|key")) result_.is_key = true;
     else if (in_.take("default")) default_ = in_;
     else if (in_.take("first")) result_.after = "";
@@ -145,7 +146,7 @@ class ColumnParser {
     // Without NULL, the default of a TIMESTAMP depends on explicit_defaults_for_timestamp.
     const bool is_null = default_ ? default_->at("null") : column_.nullable && (column_.type != "timestamp" || is_explicitly_nullable_);
     if (!is_null) column_.backfill = default_ ? explicit_default(column_, *default_) : implicit_default(column_);
-    result_.knows_backfill = !result_.is_computed && (is_null || column_.backfill);
+    result_.knows_backfill = !column_.is_generated && !column_.is_auto_increment && (is_null || column_.backfill);
   }
 
   TokenCursor in_;

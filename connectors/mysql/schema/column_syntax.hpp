@@ -20,6 +20,7 @@ struct ServerDialect {
   bool has_inline_references = false;  // before version 9, MySQL ignores REFERENCES in the definition of a column
   bool folds_names = false;            // lower_case_table_names
   std::map<std::string, CharacterSetTraits> character_sets = {};
+  std::string default_engine = "InnoDB";
 
   std::string folded(const std::string& name) const;
   const CharacterSetTraits& character_set(const std::string& name) const;
@@ -47,7 +48,6 @@ struct CollationClauses {
 struct ColumnSyntax {
   Column column;
   bool is_key = false;
-  bool is_computed = false;  // generated or AUTO_INCREMENT
   bool knows_backfill = true;
   std::optional<std::string> after;  // an empty name for FIRST
   std::optional<TokenCursor> references;

@@ -149,10 +149,12 @@ bool TableSchema::matches(const std::vector<binlog::LoggedColumn>& logged) const
 }
 
 databases::TableDefinition TableSchema::definition(const TableName& name) const {
+  const auto position = [&](const std::string& column) { return find(column).value(); };
   return {.database = name.database,
           .name = name.table,
           .columns = mapped(columns, column_definition),
-          .key = mapped(key, [&](const std::string& column) { return find(column).value(); })};
+          .key = mapped(key, position),
+          .index = key.empty() ? mapped(unique_columns, position) : std::vector<std::uint32_t>()};
 }
 
 }  // namespace weir::mysql::cdc

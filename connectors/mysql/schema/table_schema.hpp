@@ -40,6 +40,8 @@ struct Column {
   std::uint32_t id = 0;                      // as in a ColumnDefinition
   std::optional<std::string> backfill = {};  // as in a ColumnDefinition
   std::vector<std::string> former_names = {};
+  bool is_generated = false;
+  bool is_auto_increment = false;
 
   const TypeTraits& traits() const;
   databases::TypeKind kind() const { return traits().kind; }
@@ -47,7 +49,8 @@ struct Column {
   /// Whether the log would describe the column in this way.
   bool matches(const binlog::LoggedColumn& logged) const;
 };
-WEIR_LAZY_RECORD(Column, name, type, length, scale, is_unsigned, zerofill, nullable, collation, labels, id, backfill, former_names);
+WEIR_LAZY_RECORD(Column, name, type, length, scale, is_unsigned, zerofill, nullable, collation, labels, id, backfill, former_names,
+                 is_generated, is_auto_increment);
 
 /// A column as far as the log describes it, without labels.
 Column column_of(const binlog::LoggedColumn& logged, const std::string& collation);
@@ -72,6 +75,8 @@ struct TableSchema {
   std::string collation;
   std::vector<ForeignKey> foreign_keys;
   std::uint32_t last_column_id = 0;
+  bool ignores_foreign_keys = false;        // its engine accepts them and does not create them
+  std::vector<std::string> unique_columns;  // of an index that it has had; see TableDefinition::index
 
   std::optional<std::uint32_t> find(std::string_view name) const;
   /// Also finds a column that had this name before it was renamed.
@@ -80,7 +85,8 @@ struct TableSchema {
   /// Only the names, the columns and the key.
   databases::TableDefinition definition(const TableName& name) const;
 };
-WEIR_LAZY_RECORD(TableSchema, columns, key, key_is_ascending, has_unique_index, collation, foreign_keys, last_column_id);
+WEIR_LAZY_RECORD(TableSchema, columns, key, key_is_ascending, has_unique_index, collation, foreign_keys, last_column_id,
+                 ignores_foreign_keys, unique_columns);
 
 inline std::string character_set_of(const std::string& collation) { return collation.substr(0, collation.find('_')); }
 

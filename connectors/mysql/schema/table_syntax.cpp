@@ -51,6 +51,16 @@ databases::ReferentialAction action_after(TokenCursor in, std::string_view event
   return in.at("cascade") ? Cascade : in.at("set null") ? SetNull : None;
 }
 
+bool ignores_foreign_keys(std::string_view engine) {
+  return !equals_ignoring_case(engine, "innodb") && !equals_ignoring_case(engine.substr(0, 3), "ndb");
+}
+
+std::optional<std::string> engine_among(TokenCursor options) {
+  if (!options.seek("engine")) return std::nullopt;
+  options.take("=");
+  return options.text();
+}
+
 /// As in the server, DROP, MODIFY, CHANGE and RENAME refer to the old names of columns, while AFTER and new constraints refer to the new ones.
 class SchemaEditor {
  public:
@@ -80,6 +90,7 @@ class SchemaEditor {
   AlteredSchema finish() {
     for (const ColumnSyntax& syntax : defined_) place(syntax);
     follow_renames(schema_.key);
+    follow_renames(schema_.unique_columns);
     for (ForeignKey& key : schema_.foreign_keys) follow_renames(key.columns);
     for (const ColumnSyntax& syntax : defined_) {
       if (syntax.is_key) schema_.key = {syntax.column.name};
@@ -119,7 +130,9 @@ class SchemaEditor {
 
   ColumnSyntax& define(TokenCursor in) {
     note_unique_index(in);
-    return defined_.emplace_back(parse_column(in, context_, schema_.collation));
+    ColumnSyntax& syntax = defined_.emplace_back(parse_column(in, context_, schema_.collation));
+    if (in.contains("unique") && schema_.unique_columns.empty()) schema_.unique_columns = {syntax.column.name};
+    return syntax;
   }
 
   void note_unique_index(TokenCursor in) {
@@ -139,7 +152,9 @@ class SchemaEditor {
     if (column == nullptr) return;
     if (renames) in.skip();
     ColumnSyntax& syntax = define(in);
-    if (in.contains("as") || (syntax.is_computed && column->nullable)) rewritten_.push_back(syntax.column.name);
+    // AUTO_INCREMENT gives new numbers to the rows that have NULL or 0.
+    if (syntax.column.is_generated || (syntax.column.is_auto_increment && !column->is_auto_increment))
+      rewritten_.push_back(syntax.column.name);
     set_name(*column, syntax.column.name);
     syntax.column.id = column->id;
     syntax.column.backfill = column->backfill;
@@ -211,6 +226,11 @@ class SchemaEditor {
         schema_.key.push_back(part.text());
         if (!part.done() && !part.at("asc")) schema_.key_is_ascending = false;
       }
+    } else if (in.take("unique") && in.contains("(") && schema_.unique_columns.empty()) {
+      while (!in.at("(")) in.skip();
+      for (TokenCursor part : in.parenthesized().items()) {
+        if (!part.at("(")) schema_.unique_columns.push_back(schema_.columns[position_of(part.text())].name);
+      }
     } else if (in.take("foreign key if not exists|foreign key")) {
       if (name.empty() && context_.server.is_mariadb && !in.at("(")) name = in.text();
       std::vector<std::string> columns = take_column_list(in);
@@ -220,6 +240,7 @@ class SchemaEditor {
   }
 
   void add_foreign_key(std::string name, std::vector<std::string> columns, TokenCursor in) {
+    if (schema_.ignores_foreign_keys) return;
     const std::string prefix = name_.table + "_ibfk_";
     std::uint64_t last = 0;
     for (const ForeignKey& key : schema_.foreign_keys) {
@@ -252,6 +273,7 @@ TableSchema created_schema(const TableName& name, TokenCursor in, const Statemen
   if (in.contains("select|sequence =")) in.fail();
   TableSchema empty;
   empty.collation = CollationClauses::among(in).resolve(context.server, database_collation);
+  empty.ignores_foreign_keys = ignores_foreign_keys(engine_among(in).value_or(context.server.default_engine));
   SchemaEditor editor(name, context, std::move(empty));
   for (const TokenCursor item : definitions.items()) editor.add(item);
   TableSchema schema = editor.finish().schema;
@@ -264,6 +286,8 @@ AlteredSchema altered_schema(const TableName& name, TokenCursor in, const Statem
   for (const TokenCursor clause : clauses) {
     if (clause.at(kTableOptionStarts) || clause.at("convert to"))
       schema.collation = CollationClauses::among(clause).resolve(context.server, schema.collation);
+    if (const auto engine = clause.at(kTableOptionStarts) ? engine_among(clause) : std::nullopt)
+      schema.ignores_foreign_keys = ignores_foreign_keys(*engine);
   }
   SchemaEditor editor(name, context, std::move(schema));
   for (const TokenCursor clause : clauses) editor.alter(clause);

@@ -4,6 +4,7 @@
 
 #include <weir/connectors/format.hpp>
 #include <weir/mysql/captured_batch.hpp>
+#include <weir/mysql/scan_policy.hpp>
 #include <weir/mysql_tables/cdc_options.hpp>
 #include <weir/mysql_tables/cdc_value_reader.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -135,6 +136,9 @@ cdc::Scan cdc_scan_of(const TableRead& read) {
                  .type = read.plan.type.get(),
                  .make_output = [read](OperatorContext&) { return std::make_unique<ColumnOutput>(read); },
                  .may_lock_tables = cdc_may_lock_tables(options)};
+  scan.refuses_stale_rows = options.text("scan.unlogged-changes") == "fail";
+  if (options.enabled("scan.parse.online.schema.changes.enabled"))
+    scan.filter = [](std::string_view /*schema*/, std::string_view name) { return !cdc::is_shadow_table(name); };
   if (!options.text("server-time-zone")) scan.assumed_zone = std::bind_front(&TimeZone::to_local, read.table.zone);
   for (const auto& [name, type] : fields) {
     if (type.id == TypeId::TimestampLtz) scan.instant_columns.push_back(name);

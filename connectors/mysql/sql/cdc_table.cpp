@@ -89,7 +89,7 @@ TableConnectorPtr mysql_cdc_connector() { return std::make_shared<MySqlCdcConnec
 
 extern "C" void weir_mysql_database_source(const DatabaseScan& scan, GraphNode& node) {
   MySqlDatabaseChanges changes{with_cdc_properties(mysql_address(scan.connection).server, scan.capture), scan.tables,
-                               cdc_start(scan.capture), cdc_chunk_rows(scan.capture)};
+                               cdc_start(scan.capture), cdc_chunk_rows(scan.capture), scan.mirror};
   changes.server.database = scan.database;
   mysql::cdc::CaptureOptions options = changes.capture_options();
   options.scans.front().may_lock_tables = cdc_may_lock_tables(scan.capture);

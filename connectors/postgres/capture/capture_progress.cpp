@@ -1,6 +1,9 @@
 #include <weir/postgres/capture_progress.hpp>
 
 #include <algorithm>
+#include <utility>
+
+#include <weir/postgres/table_drift.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -17,9 +20,10 @@ struct StepApplier {
     for (CaptureProgress& each : all) each.place = std::max(each.place, LogPlace{step.lsn, 0});
   }
   void operator()(const CaptureStep::Checked& step) const {
+    // A check can be applied after a TRUNCATE that committed just after it had read the catalog. It then still shows the old file.
+    table.truncated = table.truncated && !step.shape->partitioned && !has_new_files(table.shape, *step.shape);
     table.shape = *step.shape;
     table.table = table.shape.number;
-    table.truncated = false;
     table.oldest_writer = 0;
     std::erase_if(table.new_partitions, [&](std::uint32_t partition) { return table.shape.leaf(partition) != nullptr; });
   }
@@ -30,23 +34,47 @@ struct StepApplier {
     table.place = {table.ranges.front().lsn, 0};
     table.last = {table.place.lsn, 0, {}};
   }
-  void operator()(const CaptureStep::Copied& step) const { table.last_copied = step.key; }
-  void operator()(const CaptureStep::CopyEnds&) const { table.copied = true; }
-  void operator()(const CaptureStep::CopyResumes&) const { table.copied = false; }
+  void operator()(const CaptureStep::Copied& step) const {
+    table.last_copied = step.key;
+    table.is_empty = false;
+  }
+  void operator()(const CaptureStep::CopyEnds&) const {
+    table.copied = true;
+    table.in_background = table.is_empty = false;
+  }
+  void operator()(const CaptureStep::CopyResumes&) const { table.was_copied = std::exchange(table.copied, false) || table.was_copied; }
   void operator()(const CaptureStep::Logged& step) const {
     table.place = step.place;
     table.last = step.transaction;
     if (step.action == PostgresAction::Truncate) table.truncated = true;
+    if (step.action == PostgresAction::Truncate && !table.scan.empty()) table.has_stale_rows = true;
+    table.is_refilled = step.action != PostgresAction::Truncate;
     if (table.oldest_writer != 0) note_writer(step.transaction.xid);
   }
   void operator()(const CaptureStep::NewPartition& step) const {
     note_writer(step.xid);
     if (step.partition != 0) table.new_partitions.push_back(step.partition);
   }
-  void operator()(const CaptureStep::Notice&) const {}
+  void operator()(const CaptureStep::Notice& step) const {
+    if (step.kind == CaptureStep::Notice::Kind::Unlogged) table.has_stale_rows = true;
+  }
   void operator()(const CaptureStep::Added& step) const { table = *step.table; }
   void operator()(const CaptureStep::Removed&) const { all.erase(all.begin() + (&table - all.data())); }
-  void operator()(const CaptureStep::Defined& step) const { table.definition = step.definition; }
+  void operator()(const CaptureStep::Defined& step) const {
+    table.definition = step.definition;
+    table.fault.clear();
+  }
+  void operator()(const CaptureStep::Backgrounded&) const { table.in_background = true; }
+  void operator()(const CaptureStep::Suspended& step) const {
+    CaptureProgress suspended;
+    suspended.table = table.table;
+    suspended.name = step.name;
+    suspended.server = table.server;
+    suspended.is_empty = suspended.in_background = true;
+    suspended.is_skipped = step.is_skipped;
+    suspended.fault = step.fault;
+    table = std::move(suspended);
+  }
   void operator()(const CaptureStep::Invalidated&) const {
     table.ranges.clear();
     table.new_partitions.clear();
@@ -71,11 +99,13 @@ Lsn needed_from(const SlotProgress& progress) {
 }
 
 SourceConsistency consistency_of(const SlotProgress& progress) {
-  if (progress.empty() || !std::ranges::all_of(progress, &CaptureProgress::copied)) return SourceConsistency::Copying;
   const Lsn read = needed_from(progress);
-  if (std::ranges::any_of(progress, [&](const CaptureProgress& table) { return read < table.ranges.back().lsn; }))
-    return SourceConsistency::Copying;
-  const bool is_inside = std::ranges::any_of(progress, [](const CaptureProgress& table) { return table.place.steps > 0; });
+  const auto is_awaited = [&](const CaptureProgress& table) {
+    return !table.in_background && (!(table.copied || table.was_copied) || read < table.ranges.back().lsn);
+  };
+  if (progress.empty() || std::ranges::any_of(progress, is_awaited)) return SourceConsistency::Copying;
+  const bool is_inside = std::ranges::any_of(
+      progress, [](const CaptureProgress& table) { return table.place.steps > 0 || (table.was_copied && !table.copied); });
   return is_inside ? SourceConsistency::InsideTransaction : SourceConsistency::BetweenTransactions;
 }
 

@@ -65,11 +65,22 @@ struct CaptureProgress {
   bool appeared = false;            // it began to match a pattern after the job had started, so it is copied in every startup mode
   std::string definition;           // of a table in a whole database: the packed TableDefinition that was last emitted
   std::vector<std::uint32_t> new_partitions;  // of such a table: those that the log has shown and `shape` lacks
+  bool has_stale_rows = false;                // of a declared table: the results keep rows that the source has changed without logging them
+
+  // These too concern only whole databases.
+  bool is_refilled = false;    // the log has shown rows since the table was truncated
+  bool is_empty = false;       // no row of the table has ever been emitted
+  bool in_background = false;  // the other tables do not wait for its copy
+  bool is_skipped = false;
+  std::string fault;        // why it is held
+  bool was_copied = false;  // of the entry that stands for the database: its first copy has ended
 
   bool begun() const { return !ranges.empty(); }
+  bool is_suspended() const { return is_skipped || !fault.empty(); }
 };
 WEIR_LAZY_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer,
-                 scan, appeared, definition, new_partitions);
+                 scan, appeared, definition, new_partitions, has_stale_rows, is_refilled, is_empty, in_background, is_skipped, fault,
+                 was_copied);
 
 /// In the order of the source's tables. Until the first step, those that the job no longer reads follow.
 using SlotProgress = std::vector<CaptureProgress>;
@@ -101,7 +112,7 @@ struct CaptureStep {
     Transaction snapshot;
   };
   struct CopyEnds {};
-  /// Of the entry that stands for a whole database: more of its tables must be copied.
+  /// Of the entry that stands for a whole database: the catalog has changes that the stream lacks so far. CopyEnds follows.
   struct CopyResumes {};
   struct Logged {
     LogPlace place;
@@ -130,10 +141,17 @@ struct CaptureStep {
   };
   /// The table must be copied from the start.
   struct Invalidated {};
+  struct Backgrounded {};
+  /// The table is forgotten, except for its name. Without a fault or a skip, it is copied again like a new one.
+  struct Suspended {
+    std::string name;
+    std::string fault = {};
+    bool is_skipped = false;
+  };
 
   std::size_t table = 0;
   std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, CopyResumes, Logged, NewPartition, Notice, Added, Removed,
-               Defined, Invalidated>
+               Defined, Invalidated, Backgrounded, Suspended>
       what;
 
   void apply_to(SlotProgress& progress) const;

@@ -2,6 +2,7 @@
 
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/downstream.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
 #include <weir/dataflow/operator_clock.hpp>
 #include <weir/dataflow/task_services.hpp>
 #include <weir/graph/generated_slots.hpp>
@@ -69,12 +70,14 @@ void CaptureTask::declare_state(OperatorContext& context) {
   if (options_.generates_slot && !generated_->empty()) use_generated_slot(generated_->front());
   if (context.task() == 0) options_.retention->set_name(options_.slot);
   drops_slot_ = !context.checkpointed() && !options_.is_trial && (options_.drops_slot || options_.generates_slot);
+  declare_more_state(context);
 }
 
 void CaptureTask::open(const std::string& split, const SplitPosition& from, OperatorContext& /*context*/) {
   split_ = std::make_shared<const std::string>(split);
   count_ = from.record;
   *progress_ = arrange(*progress_);
+  show_stale_tables();
 }
 
 void CaptureTask::use_generated_slot(const std::string& name) {
@@ -128,9 +131,11 @@ ReadResult CaptureTask::read_steps(std::size_t most, const std::function<void(co
   for (; steps > 0; --steps) {
     const Captured& captured = *feed_->next();
     const CaptureStep& step = captured.step;
+    const bool had_stale_rows = step.table < progress_->size() && (*progress_)[step.table].has_stale_rows;
     step.apply_to(*progress_);
     if (const auto* logged = std::get_if<CaptureStep::Logged>(&step.what)) committed_ = logged->transaction.committed;
     if (const auto* notice = std::get_if<CaptureStep::Notice>(&step.what)) report(*notice);
+    if (step.table < progress_->size() && (*progress_)[step.table].has_stale_rows && !had_stale_rows) show_stale_tables();
     take(captured);
     if (std::holds_alternative<CaptureStep::RangeBegins>(step.what) && std::exchange(stores_start_, false))
       return ReadResult::store_position();
@@ -198,6 +203,11 @@ void CaptureTask::report(const CaptureStep::Notice& notice) {
   if (!superseded_.insert(notice.text).second) return;
   warn(source_, notice.text + ": an update is skipped, since the log omits its large values and the row has changed again; " +
                     "the later change follows. REPLICA IDENTITY FULL gives every update");
+}
+
+void CaptureTask::show_stale_tables() {
+  const auto tables = std::ranges::count_if(*progress_, &CaptureProgress::has_stale_rows);
+  if (tables > 0) drift::show(context_->metrics(), drift::kTablesWithStaleRows, static_cast<double>(tables));
 }
 
 void CaptureTask::count(const std::string& metric) {

@@ -28,6 +28,8 @@ class CaptureTask {
   void on_complete(CheckpointId checkpoint);
 
  protected:
+  /// Called after the task's own state is declared.
+  virtual void declare_more_state(OperatorContext& /*context*/) {}
   /// Calls `take` for each step, after applying it to the progress.
   ReadResult read_steps(std::size_t most, const std::function<void(const Captured&)>& take);
   void count_record() { ++count_; }
@@ -49,6 +51,7 @@ class CaptureTask {
   void start();
   void limit_withheld_log();
   void report(const CaptureStep::Notice& notice);
+  void show_stale_tables();
   void count(const std::string& metric);
 
   CaptureOptions options_;

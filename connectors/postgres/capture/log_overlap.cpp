@@ -12,11 +12,10 @@ std::string transaction_text(const Transaction& transaction) {
 }  // namespace
 
 LogOverlap::LogOverlap(const SlotProgress& progress, Lsn slot) : start_(needed_from(progress)) {
-  unchanged_.reserve(progress.size());
   for (const CaptureProgress& table : progress) {
     const Transaction& last = table.last;
     const bool known = last.lsn != 0;  // not in checkpoints of earlier releases
-    unchanged_.push_back({last.lsn + (last.xid == 0 ? 0 : 1), known ? table.place.lsn : 0});
+    unchanged_.insert({table.table, {last.lsn + (last.xid == 0 ? 0 : 1), known ? table.place.lsn : 0}});
     if (known) start_ = std::min(start_, last.lsn);
     if (last.xid != 0 && last.lsn >= slot) expected_.push_back(last);
   }
@@ -33,9 +32,12 @@ std::optional<std::string> LogOverlap::begins(const Transaction& transaction) {
   return passed(transaction.lsn + 1);
 }
 
-std::optional<std::string> LogOverlap::changes(std::size_t table, const Transaction& transaction) const {
-  if (transaction.lsn < unchanged_[table].from || transaction.lsn >= unchanged_[table].until) return std::nullopt;
-  return "its log has " + transaction_text(transaction) + ", where the job has found none";
+std::optional<std::string> LogOverlap::changes(std::uint32_t table, const Transaction& transaction) const {
+  for (auto [range, end] = unchanged_.equal_range(table); range != end; ++range) {
+    if (transaction.lsn >= range->second.from && transaction.lsn < range->second.until)
+      return "its log has " + transaction_text(transaction) + ", where the job has found none";
+  }
+  return std::nullopt;
 }
 
 }  // namespace weir::postgres

@@ -3,6 +3,8 @@
 // table. Up to the job's position, the WAL must contain that transaction, unless the slot has passed it, and no later one. Pure.
 #pragma once
 
+#include <map>
+
 #include <weir/postgres/capture_progress.hpp>
 
 namespace weir::postgres {
@@ -19,7 +21,8 @@ class LogOverlap {
   /// The server has sent all transactions that commit before this.
   std::optional<std::string> passed(Lsn lsn) const;
   std::optional<std::string> begins(const Transaction& transaction);
-  std::optional<std::string> changes(std::size_t table, const Transaction& transaction) const;
+  /// `table` is an OID. Tables may be added and removed while the log is read.
+  std::optional<std::string> changes(std::uint32_t table, const Transaction& transaction) const;
 
  private:
   struct Unchanged {
@@ -28,8 +31,8 @@ class LogOverlap {
   };
 
   Lsn start_ = 0;
-  std::vector<Unchanged> unchanged_;   // by table
-  std::vector<Transaction> expected_;  // that have not come yet
+  std::multimap<std::uint32_t, Unchanged> unchanged_;  // by table
+  std::vector<Transaction> expected_;                  // that have not come yet
 };
 
 }  // namespace weir::postgres

@@ -24,17 +24,25 @@ constexpr int kMostReleaseChecks = 500;             // after which the next conn
 
 void LogReader::run() {
   start();
-  for (auto heard = Clock::now(); Clock::now() < heard + kLogTimeout;) {
-    if (Clock::now() >= next_status_) send_status();
+  read_until([this] { return stopping_; });
+  close();
+}
+
+void LogReader::read_until(const std::function<bool()>& condition) {
+  for (auto heard = Clock::now(); open_ || !condition();) {
+    if (Clock::now() > heard + kLogTimeout) throw Failure("cannot reach " + log_->title() + ": it does not answer");
+    keep_alive();
     if (Clock::now() >= next_check_) check_catalog();
     const auto wait = std::chrono::ceil<Duration>(std::min(next_status_, next_check_) - Clock::now());
     const auto bytes = receive(std::max(wait, Duration(0)));
     if (!bytes) continue;
     take(parse_log_message(*bytes));
-    if (!open_ && (stopping_ || received_ >= until_)) return close();
     heard = Clock::now();
   }
-  throw Failure("cannot reach " + log_->title() + ": it does not answer");
+}
+
+void LogReader::keep_alive() {
+  if (Clock::now() >= next_status_) send_status();
 }
 
 void LogReader::start() {
@@ -43,6 +51,7 @@ void LogReader::start() {
   session_.hand_on({{0, CaptureStep::Identified{identify_server(*log_, session_), session_.progress().size()}}});
   const SlotStart slot = slot_to_read(*log_, session_);
   slot_ = slot.lsn;
+  received_ = 0;
   overlap_.emplace(session_.progress(), slot_);
   log_end_ = read_log_end();  // the server works only if it takes both connections
   next_check_ = Clock::now() + session_.options().check_every;
@@ -110,26 +119,27 @@ void LogReader::send_status() {
 
 void LogReader::check_catalog() {
   const auto began = Clock::now();
+  next_check_ = Clock::time_point::max();
   std::vector<Captured> found = read_catalog();
   session_.trial_slot().advance(needed_from(session_.progress()));
   const auto took = std::chrono::duration_cast<Duration>(Clock::now() - began);
   for (Captured& step : found) hand_on(std::move(step));
-  next_check_ = Clock::now() + std::max(session_.options().check_every, std::min(kCheckShare * took, kLongestCheck));
+  next_check_ = std::min(next_check_, Clock::now() + std::max(session_.options().check_every, std::min(kCheckShare * took, kLongestCheck)));
 }
 
 void LogReader::take(const LogMessage& message) {
   using Message = LogMessage::Kind;
   switch (message.kind) {
     case Message::Begin:
-      if (message.lsn >= until_) return pass(until_);
       reach(message.lsn);
       last_transaction_ = Clock::now();
       open_ = {message.lsn, message.xid, message.committed};
       require_same_log(overlap_->begins(*open_));
+      begin(*open_);
       break;
     case Message::Commit: open_.reset(); [[fallthrough]];
     case Message::Keepalive:
-      if (!open_) pass(std::min(message.lsn, until_));
+      if (!open_) pass(message.lsn);
       break;
     case Message::Columns: take_columns(message); break;
     case Message::Insert:
@@ -147,6 +157,7 @@ void LogReader::take_columns(const LogMessage& message) {
     describe(index, message);
     other_columns_.reset();
   }
+  if (other_columns_) describe_other(message);
 }
 
 /// The first change of a partition follows the columns of its table and then its own.
@@ -156,7 +167,7 @@ void LogReader::take_change(const LogMessage& message) {
   for (const std::uint32_t table : message.tables) {
     for (std::size_t index = 0; index < session_.progress().size(); ++index) {
       if (session_.progress()[index].table != table) continue;
-      require_same_log(overlap_->changes(index, *open_));
+      require_same_log(overlap_->changes(table, *open_));
       if (partition && message.kind != LogMessage::Kind::Truncate) take_partition(index, *partition, *open_);
       decode(index, message, *open_);
     }

@@ -22,28 +22,38 @@ struct LogPlaces {
 /// A subclass interprets the changes. An index refers to the session's progress.
 class LogReader {
  public:
-  static constexpr Lsn kEndless = UINT64_MAX;
-
-  /// Reads the transactions that commit before `until`.
-  LogReader(CaptureSession& session, LogPlaces& places, Lsn until = kEndless) : session_(session), places_(places), until_(until) {}
+  LogReader(CaptureSession& session, LogPlaces& places) : session_(session), places_(places) {}
   virtual ~LogReader() = default;
 
-  /// Returns only between two transactions: at `until`, or after stop().
+  /// Returns only after stop(), between two transactions.
   void run();
 
+  /// For work between two reads: waits for room in the feed, and keeps the connection alive meanwhile.
+  void hand_on(Captured step);
+  /// Call it at least every second during such work.
+  void keep_alive();
+
  protected:
+  using Clock = std::chrono::steady_clock;
+
   CaptureSession& session() const { return session_; }
   Connection& queries();
   Connect connection() {
     return [this]() -> Connection& { return queries(); };
   }
-  void hand_on(Captured step);
   void stop() { stopping_ = true; }
+  void start();
+  void close();
+  /// Returns between two transactions, when the condition holds.
+  void read_until(const std::function<bool()>& condition);
+  /// All transactions before this position have come.
+  Lsn received() const { return received_; }
+  void check_catalog_soon() { next_check_ = Clock::now(); }
 
  private:
-  using Clock = std::chrono::steady_clock;
-
   virtual void describe(std::size_t index, const LogMessage& columns) = 0;
+  /// For a table that is not in the progress.
+  virtual void describe_other(const LogMessage& /*columns*/) {}
   /// Precedes the first change of a partition.
   virtual void take_partition(std::size_t index, const LogMessage& columns, const Transaction& transaction) = 0;
   virtual void decode(std::size_t index, const LogMessage& change, const Transaction& transaction) = 0;
@@ -51,9 +61,9 @@ class LogReader {
   virtual std::vector<Captured> read_catalog() = 0;
   /// Called between transactions: all that commit before this position were read.
   virtual void reach(Lsn) {}
+  /// Called after that, before the first change of a transaction.
+  virtual void begin(const Transaction&) {}
 
-  void start();
-  void close();
   Lsn read_log_end();
   std::optional<std::string> receive(Duration timeout);
   void send_status();
@@ -66,7 +76,6 @@ class LogReader {
 
   CaptureSession& session_;
   LogPlaces& places_;
-  const Lsn until_;
   bool stopping_ = false;
   std::unique_ptr<Connection> log_;
   std::unique_ptr<Connection> queries_;

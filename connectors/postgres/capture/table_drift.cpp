@@ -31,6 +31,13 @@ class DriftFinder {
     return std::move(drift_);
   }
 
+  /// SET LOGGED writes all rows again, whereas VACUUM FULL keeps their transactions.
+  bool has_unlogged_load() {
+    const LeafShape& leaf = now_.leaves.at(0);
+    if (table_.before.truncated) return !table_.before.is_refilled && has_row(leaf, written_before(now_.horizon));
+    return !has_row(leaf, written_before(before_.horizon));
+  }
+
  private:
   void compare_columns() {
     const bool rewritten = has_new_files(before_, now_);
@@ -64,6 +71,8 @@ class DriftFinder {
   void compare_labels(const ColumnShape& was, const ColumnShape& column) {
     const auto renamed =
         std::ranges::find_if(was.labels, [&](const std::string& label) { return std::ranges::count(column.labels, label) == 0; });
+    if (renamed == was.labels.end() && column.has_lost_type_part(was))
+      drift_.possible.push_back("a type within column '" + column.name + "' was altered; the job keeps the old values until a row changes");
     if (renamed == was.labels.end()) return;
     drift_.possible.push_back("the value '" + *renamed + "' of column '" + column.name +
                               "' was renamed; the job keeps the old name until a row changes");
@@ -119,6 +128,7 @@ class DriftFinder {
       const bool may_be_rewritten = !same_columns || leaf.counted || was->tablespace != leaf.tablespace;
       (now_.wholly_readable && !may_be_rewritten ? truncated : unknown).push_back(leaf.name);
     }
+    drift_.may_have_lost_rows = !truncated.empty() || !unknown.empty();
     if (!truncated.empty()) drift_.certain.push_back(named(truncated) + " truncated, and the log does not say which rows were removed");
     if (!unknown.empty())
       drift_.possible.push_back(named(unknown) + " rewritten or truncated; after a TRUNCATE the job keeps the old rows");
@@ -155,6 +165,10 @@ bool has_new_files(const TableShape& before, const TableShape& now) {
     const LeafShape* was = before.leaf(leaf.number);
     return was != nullptr && was->file != leaf.file;
   });
+}
+
+bool may_have_unlogged_load(Connection& server, const ComparedTable& table) {
+  return !table.now.partitioned && has_new_files(table.before.shape, table.now) && DriftFinder(server, table).has_unlogged_load();
 }
 
 TableDrift find_drift(Connection& server, const ComparedTable& table) { return DriftFinder(server, table).find(); }

@@ -19,9 +19,13 @@ struct TableDrift {
   std::vector<std::string> certain;
   std::vector<std::string> possible;  // it looks the same as a migration that keeps all values
   bool has_attached_rows = false;     // changes that the job has yet to read may show that the log has them
+  bool may_have_lost_rows = false;    // by a TRUNCATE that is not in the log
 };
 
 bool has_new_files(const TableShape& before, const TableShape& now);
+
+/// Whether a table without partitions has a new file whose rows the log may lack, as after SET UNLOGGED and SET LOGGED.
+bool may_have_unlogged_load(Connection& server, const ComparedTable& table);
 
 /// Reads the rows of partitions that have come or got new files, until one gives the answer.
 TableDrift find_drift(Connection& server, const ComparedTable& table);

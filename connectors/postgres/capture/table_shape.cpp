@@ -46,6 +46,16 @@ std::string labels_query(const std::string& number) {
          number;
 }
 
+/// Follows arrays, domains and composite types to any depth. The OIDs of built-in types are below 16384.
+std::string type_parts_query(const std::string& number) {
+  return "WITH RECURSIVE used (number, id) AS (SELECT attnum, atttypid FROM pg_attribute WHERE atttypid >= 16384 AND attrelid = " + number +
+         R"( UNION SELECT number, part FROM used JOIN pg_type t ON t.oid = id, LATERAL (SELECT typelem UNION ALL SELECT typbasetype
+               UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid) parts (part) WHERE part >= 16384)
+           SELECT 'type', number, e.oid || ' ' || enumlabel FROM used JOIN pg_enum e ON enumtypid = id UNION ALL
+           SELECT 'type', number, id || ' ' || ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0
+               AND NOT attisdropped ORDER BY 1)::text FROM used JOIN pg_type t ON t.oid = id AND typtype = 'c')";
+}
+
 std::string key_query(const std::string& number) {
   return "SELECT 'key', attname, format_type(atttypid, atttypmod), nullif(attcollation, 0)::regcollation, NOT indimmediate FROM "
          "(SELECT * FROM pg_index WHERE indrelid = " +
@@ -99,6 +109,10 @@ class CatalogRow {
 
 }  // namespace
 
+bool ColumnShape::has_lost_type_part(const ColumnShape& was) const {
+  return std::ranges::any_of(was.type_parts, [&](const std::string& part) { return std::ranges::count(type_parts, part) == 0; });
+}
+
 const ColumnShape* TableShape::column(const std::string& name) const {
   const auto found = std::ranges::find(columns, name, &ColumnShape::name);
   return found == columns.end() ? nullptr : &*found;
@@ -111,9 +125,9 @@ const LeafShape* TableShape::leaf(std::uint32_t leaf_number) const {
 
 TableShape read_table_shape(Connection& server, std::uint32_t table, const std::string& publication) {
   const std::string number = std::to_string(table);
-  const std::vector<std::string> queries{table_query(number),  columns_query(number, publication),
-                                         labels_query(number), key_query(number),
-                                         leaves_query(number), publication_query(number, publication)};
+  const std::vector<std::string> queries{
+      table_query(number),  columns_query(number, publication),     labels_query(number),    key_query(number),
+      leaves_query(number), publication_query(number, publication), type_parts_query(number)};
   TableShape shape;
   for (const Tuple& tuple : server.run(joined(queries, "; "))) {
     CatalogRow row(tuple);
@@ -128,10 +142,11 @@ TableShape read_table_shape(Connection& server, std::uint32_t table, const std::
       shape.inherited = row.flag();
       shape.last_column = row.number();
     } else if (kind == "column") {
-      shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}, row.flag()});
-    } else if (kind == "label") {
+      shape.columns.push_back(
+          {row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}, row.flag(), false, {}});
+    } else if (kind == "label" || kind == "type") {
       const auto column = std::ranges::find(shape.columns, row.number(), &ColumnShape::number);
-      if (column != shape.columns.end()) column->labels.push_back(row.text());
+      if (column != shape.columns.end()) (kind == "label" ? column->labels : column->type_parts).push_back(row.text());
     } else if (kind == "key") {
       shape.key.push_back({row.text(), row.text(), row.text()});
       shape.deferrable_key = row.flag();

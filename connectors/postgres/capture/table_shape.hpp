@@ -21,8 +21,12 @@ struct ColumnShape {
   std::vector<std::string> labels;        // of an enum
   bool has_default = false;               // so that it had values as soon as it was added
   bool unread = false;                    // the job's record has no field for it
+  std::vector<std::string> type_parts;    // the enum values and composite types within its type; the text of a value changes if one goes
+
+  bool has_lost_type_part(const ColumnShape& was) const;
 };
-WEIR_LAZY_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels, has_default, unread);
+WEIR_LAZY_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels, has_default, unread,
+                 type_parts);
 
 struct KeyColumn {
   std::string name;

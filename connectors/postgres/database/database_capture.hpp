@@ -1,17 +1,19 @@
-// Captures a whole database, in rounds. A round begins whenever a table is new or must be copied:
-//
-//   1. Publish the new tables, so that the log has their changes from now on.
-//   2. Take a snapshot, and read the log exactly up to it. All tables are then at the snapshot, including the copied part of a table whose
-//      copy was interrupted.
-//   3. Emit the schema changes that the snapshot's catalog shows, and copy what is missing.
-//   4. Read the log until the next round is needed.
+// Captures a whole database. A new job checks the server, publishes the tables and copies them. From then on, the thread takes turns between
+// the log (database_log.hpp), slices of the tables that must be copied (database_copier.hpp), and the requests in its mailbox.
 #pragma once
 
+#include <weir/connectors/reader_mailbox.hpp>
 #include <weir/postgres/database_log.hpp>
 
 namespace weir::postgres {
 
+struct CapturedDatabase {
+  databases::TableFilter filter;
+  MirrorSourceOptions options;
+  std::shared_ptr<databases::ReaderMailbox> mailbox;  // owned with the task
+};
+
 /// For the thread of a feed. Continues from the session's progress, and ends only by throwing.
-[[noreturn]] void capture_database(CaptureSession& session, LogPlaces& places, const databases::TableFilter& filter);
+[[noreturn]] void capture_database(CaptureSession& session, LogPlaces& places, const CapturedDatabase& database);
 
 }  // namespace weir::postgres

@@ -8,14 +8,6 @@
 namespace weir::postgres {
 namespace {
 
-/// A position after the start of every visible commit of DDL. An asynchronous commit is visible before it is flushed. The insert position
-/// may lie behind a page header of up to 40 bytes, which an idle log never reaches; the commit record of DDL is longer than that.
-Lsn end_of_visible_log(Connection& server) {
-  constexpr Lsn kPageHeaderBytes = 40;
-  const auto end = server.value("SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END");
-  return parse_lsn(end.value_or("")) - kPageHeaderBytes;
-}
-
 /// An idle server may leave the end of its log unflushed for many seconds. The commit of an empty transaction makes it flush.
 void request_flush(Connection& server, Lsn lsn) {
   server.run(std::string("SELECT txid_current() WHERE ") + kLogEnd + " < " + quote_text(lsn_text(lsn)));
@@ -32,41 +24,128 @@ std::string packed_tuple(const databases::TableDefinition& table, const Tuple& t
 
 }  // namespace
 
-bool needs_snapshot(const SlotProgress& progress, const SourceTables& tables) {
-  return !std::ranges::all_of(progress, &CaptureProgress::copied) || std::ranges::any_of(tables, [&](const auto& table) {
-    return !table.second->is_ready() || std::ranges::count(progress, table.first, &CaptureProgress::table) == 0;
-  });
+/// An asynchronous commit is visible before it is flushed. The insert position may lie behind a page header of up to 40 bytes, which an
+/// idle log never reaches.
+Lsn end_of_visible_log(Connection& server) {
+  constexpr Lsn kPageHeaderBytes = 40;
+  constexpr Lsn kPageBytes = 8192;
+  const auto end = server.value("SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END");
+  const Lsn lsn = parse_lsn(end.value_or(""));
+  return lsn % kPageBytes <= kPageHeaderBytes ? lsn - lsn % kPageBytes : lsn;
 }
 
-DatabaseLog::DatabaseLog(CaptureSession& session, SourceCatalog& catalog, LogPlaces& places, Lsn until)
-    : LogReader(session, places, until), catalog_(catalog), is_endless_(until == kEndless), schema_(session, [this](Captured step) {
-        if (is_endless_ && std::holds_alternative<CaptureStep::Invalidated>(step.step.what)) stop();
+DatabaseLog::DatabaseLog(CaptureSession& session, LogPlaces& places, const DatabaseLogParts& parts)
+    : LogReader(session, places), parts_(parts), tables_(session, [this](Captured step) {
+        if (std::holds_alternative<CaptureStep::Invalidated>(step.step.what)) check_catalog_soon();
         hand_on(std::move(step));
-      }) {}
+      }) {
+  start();
+  check_tables();
+}
+
+void DatabaseLog::read_for(Duration time) {
+  read_until([end = Clock::now() + time] { return Clock::now() >= end; });
+}
+
+void DatabaseLog::catch_up() {
+  add_check();
+  read_until([&, end = pending_.back().lsn] { return received() >= end; });
+}
+
+std::map<std::uint32_t, LateChanges> DatabaseLog::read_up_to(Lsn end, const TransactionSnapshot& snapshot) {
+  request_flush(queries(), end);
+  copied_snapshot_ = &snapshot;
+  read_until([&] { return received() >= end; });
+  copied_snapshot_ = nullptr;
+  return std::exchange(late_, {});
+}
+
+void DatabaseLog::reconnect() {
+  close();
+  logged_.clear();
+  start();
+}
 
 std::vector<Captured> DatabaseLog::read_catalog() {
-  if (!is_endless_) return {};
-  SourceTables tables = catalog_.read(queries());
-  if (needs_snapshot(session().progress(), tables)) stop();
-  else if (pending_) request_flush(queries(), pending_->lsn);
-  else pending_ = {std::move(tables), session().progress(), std::max(end_of_visible_log(queries()), progress(0).place.lsn)};
+  if (pending_.empty()) add_check();
+  else parts_.publication.update(queries());  // a published table that has lost its key rejects updates
   return {};
 }
 
+void DatabaseLog::add_check() {
+  PendingCheck check{parts_.publication.update(queries()), tables_.definitions()};
+  check.lsn = std::max(end_of_visible_log(queries()), progress(0).place.lsn);
+  request_flush(queries(), check.lsn);
+  pending_.push_back(std::move(check));
+}
+
+void DatabaseLog::begin(const Transaction& transaction) {
+  while (!checked_.sees(transaction.xid)) {
+    if (const auto pause = std::chrono::ceil<Duration>(next_cheap_check_ - Clock::now()); pause > Duration(0)) session().pause(pause);
+    keep_alive();
+    check_tables();
+  }
+}
+
+/// The transactions that commit during the pause are all covered by the next query, so the pause does not limit the throughput.
+void DatabaseLog::check_tables() {
+  constexpr Duration kLeastPause{50};
+  constexpr Duration kLongestPause{1'000};
+  constexpr int kIdleShare = 10;
+  const Clock::time_point began = Clock::now();
+  const Tuple found = queries()
+                          .run(
+                              "SELECT txid_current_snapshot(), count(*) || ' ' || sum(xmin::text::bigint) FROM pg_class "
+                              "WHERE relkind IN ('r', 'p') AND relpersistence <> 't'")
+                          .at(0);
+  checked_ = TransactionSnapshot(found[0].value_or(""));
+  if (found[1] != fingerprint_) {
+    fingerprint_ = found[1].value_or("");
+    hand_on({{0, CaptureStep::CopyResumes{}}});
+    add_check();
+    pending_.back().is_awaited = true;
+  }
+  const auto took = std::chrono::duration_cast<Duration>(Clock::now() - began);
+  next_cheap_check_ = Clock::now() + std::clamp(kIdleShare * took, kLeastPause, kLongestPause);
+}
+
 void DatabaseLog::reach(Lsn lsn) {
-  if (!pending_ || lsn < pending_->lsn) return;
-  schema_.follow_catalog(queries(), pending_->tables, pending_->before);
-  pending_.reset();
+  while (!pending_.empty() && lsn >= pending_.front().lsn) {
+    const PendingCheck check = std::move(pending_.front());
+    pending_.pop_front();
+    tables_.follow(connection(), check.state, check.definitions);
+    update_consistency();
+  }
 }
 
-void DatabaseLog::describe(std::size_t index, const LogMessage& columns) {
-  logged(index).columns = columns.columns;
-  logged(index).bound.clear();
+void DatabaseLog::update_consistency() {
+  const auto is_awaited = [](const CaptureProgress& table) { return !table.copied && !table.in_background; };
+  const SlotProgress& all = session().progress();
+  const bool has_copied = all.front().copied || all.front().was_copied;
+  const bool awaits_copy = std::any_of(all.begin() + kFirstTable, all.end(), is_awaited);
+  if (!awaits_copy && std::ranges::none_of(pending_, &PendingCheck::is_awaited)) waiting_since_.reset();
+  else if (!waiting_since_ && has_copied) waiting_since_ = Clock::now();
+  // The log may be far behind the catalog, so that wait is always limited.
+  if (waiting_since_ && Clock::now() >= *waiting_since_ + parts_.copy_wait.value_or(kMirrorCopyWait)) {
+    for (PendingCheck& check : pending_) check.is_awaited = false;
+    for (std::size_t index = kFirstTable; parts_.copy_wait && index < all.size(); ++index) {
+      if (!is_awaited(all[index])) continue;
+      hand_on({{index, CaptureStep::Backgrounded{}}});
+      hand_on({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution,
+                                           "the copy of table '" + table_name_of(all[index]) + "' continues in the background"}}});
+    }
+  }
+  if (!all.front().copied && (has_copied || !awaits_copy) && std::ranges::none_of(pending_, &PendingCheck::is_awaited))
+    hand_on({{0, CaptureStep::CopyEnds{}}});
 }
 
-SourceTablePtr DatabaseLog::current_table(std::size_t index, const Transaction& transaction) {
-  session().await_visible(connection(), transaction);
-  return catalog_.find(queries(), progress(index).table);
+void DatabaseLog::describe(std::size_t /*index*/, const LogMessage& columns) { describe_other(columns); }
+
+/// The server describes a table only once, which may be before the catalog shows it.
+void DatabaseLog::describe_other(const LogMessage& columns) {
+  LoggedTable& table = logged_[columns.tables.at(0)];
+  table.columns = columns.columns;
+  table.bound.clear();
 }
 
 /// A check of the catalog would miss a partition that is added and removed before it.
@@ -77,13 +156,13 @@ void DatabaseLog::take_partition(std::size_t index, const LogMessage& columns, c
   hand_on({{index, CaptureStep::NewPartition{transaction.xid, partition}}});
 }
 
-void DatabaseLog::bind(std::size_t index, const Transaction& transaction) {
+void DatabaseLog::bind(std::size_t index) {
   LoggedTable& table = logged(index);
   const auto typed = [&](const LoggedColumn& column) {
-    return databases::ColumnDefinition{column.name, catalog_.type_of(queries(), column.type)};
+    return databases::ColumnDefinition{column.name, parts_.catalog.type_of(queries(), column.type)};
   };
   const std::vector<databases::ColumnDefinition> columns = mapped(table.columns, typed);
-  schema_.follow_log(index, columns, current_table(index, transaction).get());
+  tables_.schema().follow_log(index, columns, parts_.catalog.find(queries(), progress(index).table).get());
   table.bound = progress(index).definition;
   table.definition = databases::unpack_definition(table.bound);
   table.id = table.definition.id();
@@ -95,7 +174,7 @@ void DatabaseLog::bind(std::size_t index, const Transaction& transaction) {
   }
   if (table.key.size() == table.definition.key.size()) return;
   table.key.clear();
-  schema_.invalidate(index, "its replica identity changed");
+  tables_.schema().invalidate(index, "its replica identity changed");
 }
 
 /// The log does not show that a NOT NULL constraint was dropped.
@@ -103,7 +182,7 @@ void DatabaseLog::allow_nulls(std::size_t index, const LogMessage& change) {
   LoggedTable& table = logged(index);
   for (std::size_t column = 0; change.after && column < change.after->size(); ++column) {
     if ((*change.after)[column] || std::ranges::binary_search(change.unchanged, column)) continue;
-    if (!std::exchange(table.definition.columns.at(column).nullable, true)) schema_.define(index, table.definition);
+    if (!std::exchange(table.definition.columns.at(column).nullable, true)) tables_.schema().define(index, table.definition);
   }
 }
 
@@ -127,13 +206,15 @@ bool DatabaseLog::is_applicable(std::size_t index, const LogMessage& change) {
   const LoggedTable& table = logged(index);
   const CaptureProgress& copy = progress(index);
   if (table.key.empty() && change.kind != LogMessage::Kind::Insert && !change.whole_before)
-    schema_.invalidate(index, "its replica identity changed");
+    tables_.schema().invalidate(index, "its replica identity changed");
+  if (!copy.copied && copy.last_copied.empty()) return false;
   if (!copy.begun() || copy.copied || !change.after || change.unchanged.empty()) return copy.begun();
   const auto was_copied = [&](const Tuple& row) {
     return !KeyOrder(copy.shape.key, copy.order).is_behind(key_of(table, row), copy.last_copied, connection());
   };
   if (was_copied(change.before ? *change.before : *change.after)) return true;
-  if (was_copied(*change.after)) schema_.invalidate(index, "a row with large values changed its key while the copy was interrupted");
+  if (was_copied(*change.after))
+    tables_.schema().invalidate(index, "a row with large values changed its key while the copy was interrupted");
   return false;
 }
 
@@ -141,28 +222,51 @@ std::optional<DatabaseChange> DatabaseLog::record_of(std::size_t index, const Lo
   const LoggedTable& table = logged(index);
   if (change.kind == LogMessage::Kind::Truncate) return DatabaseChange{DatabaseAction::Truncate, table.id};
   if (!is_applicable(index, change)) {
-    if (table.key.empty() || !change.before || (change.after && key_of(table, *change.before) == key_of(table, *change.after)))
-      return std::nullopt;
+    if (table.key.empty() || progress(index).is_empty || !change.before) return std::nullopt;
+    if (change.after && key_of(table, *change.before) == key_of(table, *change.after)) return std::nullopt;
     return DatabaseChange{DatabaseAction::Delete, table.id, packed_key(table, *change.before)};
   }
+  return full_record_of(index, change);
+}
+
+/// The server marks an old row as whole by the replica identity of a partitioned table, but fills it by that of the partition.
+DatabaseChange DatabaseLog::full_record_of(std::size_t index, const LogMessage& change) {
+  const LoggedTable& table = logged(index);
+  const auto is_full = [](const LeafShape& leaf) { return leaf.identity == ReplicaIdentity::Full; };
+  const CaptureProgress& known = progress(index);
+  const bool are_leaves_full =
+      !known.shape.partitioned || (known.new_partitions.empty() && std::ranges::all_of(known.shape.leaves, is_full));
+  const bool is_whole = change.whole_before && (are_leaves_full || table.key.empty());
   allow_nulls(index, change);
   DatabaseChange record{change.after ? DatabaseAction::Update : DatabaseAction::Delete, table.id};
   if (change.kind == LogMessage::Kind::Insert) record.action = DatabaseAction::Insert;
-  if (change.before)
-    record.before = change.whole_before ? packed_tuple(table.definition, *change.before) : packed_key(table, *change.before);
+  if (change.before) record.before = is_whole ? packed_tuple(table.definition, *change.before) : packed_key(table, *change.before);
   if (change.after) record.after = packed_tuple(table.definition, *change.after, change.unchanged);
   return record;
+}
+
+void DatabaseLog::note_late_change(std::size_t index, const LogMessage& change) {
+  const LoggedTable& table = logged(index);
+  LateChanges& late = late_[progress(index).table];
+  if (change.kind == LogMessage::Kind::Truncate) return late.add_truncation();
+  const DatabaseChange record = full_record_of(index, change);
+  if (table.key.empty()) return late.add(record);
+  const RowKey old_key = change.before ? key_of(table, *change.before) : RowKey();
+  const RowKey new_key = change.after ? key_of(table, *change.after) : RowKey();
+  late.add(old_key == new_key ? RowKey() : old_key, new_key, record.after.view());
 }
 
 void DatabaseLog::decode(std::size_t index, const LogMessage& change, const Transaction& transaction) {
   LoggedTable& table = logged(index);
   table.place = {transaction.lsn, table.place.lsn == transaction.lsn ? table.place.steps + 1 : 1};
   if (table.place <= progress(index).place || progress(index).definition.empty()) return;
-  if (table.bound != progress(index).definition) bind(index, transaction);
+  if (table.bound != progress(index).definition) bind(index);
   const PostgresAction action = change.kind == LogMessage::Kind::Truncate ? PostgresAction::Truncate : PostgresAction::Update;
   Captured captured{.step = {index, CaptureStep::Logged{table.place, transaction, action}}, .change = record_of(index, change)};
   if (captured.change) captured.change->committed = transaction.committed;
   hand_on(std::move(captured));
+  if (copied_snapshot_ != nullptr && progress(index).begun() && !progress(index).copied && !copied_snapshot_->sees(transaction.xid))
+    note_late_change(index, change);
 }
 
 }  // namespace weir::postgres

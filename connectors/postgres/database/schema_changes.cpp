@@ -1,7 +1,6 @@
 #include <weir/postgres/schema_changes.hpp>
 
 #include <algorithm>
-#include <set>
 
 #include <weir/connectors/table_difference.hpp>
 #include <weir/postgres/table_drift.hpp>
@@ -75,6 +74,7 @@ std::string unlogged_alteration(const TableShape& before, const TableShape& now)
     if (!was->published) return "the log did not have column '" + column.name + "' so far";
     const auto is_gone = [&](const std::string& label) { return std::ranges::count(column.labels, label) == 0; };
     if (std::ranges::any_of(was->labels, is_gone)) return "an enum value of column '" + column.name + "' was renamed";
+    if (column.has_lost_type_part(*was)) return "a type within column '" + column.name + "' was altered";
   }
   return {};
 }
@@ -85,15 +85,22 @@ bool has_lost_partition(const CaptureProgress& before, const TableShape& now) {
          (std::ranges::any_of(before.new_partitions, is_gone) || std::ranges::any_of(before.shape.leaves, is_gone, &LeafShape::number));
 }
 
-/// Returns why the rows that were emitted may differ from the table, or "".
-std::string unlogged_difference(Connection& server, const CaptureProgress& before, const SourceTable& now) {
-  if (before.shape.publication.version != now.shape.publication.version) return "its publication was altered";
-  if (!before.copied && before.shape.key != now.shape.key) return "its key changed while it was copied";
-  if (now.shape.partitioned) {
-    const TableDrift drift = find_drift(server, {now.name(), {}, before, now.shape});
-    if (!drift.certain.empty() || !drift.possible.empty()) return "its partitions changed";
-  }
-  return unlogged_alteration(before.shape, now.shape);
+struct UnloggedDifference {
+  std::string why = {};  // the rows that were emitted may differ from the table; empty if they do not
+  bool may_have_lost_rows = false;
+};
+
+UnloggedDifference unlogged_difference(Connection& server, const CaptureProgress& before, const SourceTable& now) {
+  if (has_lost_partition(before, now.shape)) return {"a partition was removed", true};
+  if (before.shape.publication.version != now.shape.publication.version) return {"its publication was altered"};
+  if (!before.copied && before.shape.key != now.shape.key) return {"its key changed while it was copied"};
+  if (std::string why = unlogged_alteration(before.shape, now.shape); !why.empty()) return {std::move(why)};
+  const std::string name = now.name();
+  const std::vector<std::string> no_columns;
+  const ComparedTable compared{name, no_columns, before, now.shape};
+  if (may_have_unlogged_load(server, compared)) return {"it was rewritten, and may have been unlogged meanwhile"};
+  const TableDrift drift = now.shape.partitioned ? find_drift(server, compared) : TableDrift();
+  return {drift.certain.empty() && drift.possible.empty() ? "" : "its partitions changed", drift.may_have_lost_rows};
 }
 
 }  // namespace
@@ -113,7 +120,8 @@ void SchemaChanges::alter(std::size_t index, const databases::TableDefinition& a
   const databases::TableDefinition before = definition(index);
   const auto essence = [](const ColumnDefinition& column) { return std::tie(column.id, column.name, column.type, column.nullable); };
   if (databases::needs_copy(before, altered)) invalidate(index, "its key or the type of a column changed");
-  else if (!std::ranges::equal(before.columns, altered.columns, {}, essence, essence)) define(index, altered);
+  else if (!std::ranges::equal(before.columns, altered.columns, {}, essence, essence) || before.index != altered.index)
+    define(index, altered);
 }
 
 void SchemaChanges::follow_log(std::size_t index, std::vector<databases::ColumnDefinition> logged, const SourceTable* now) {
@@ -126,29 +134,35 @@ void SchemaChanges::follow_log(std::size_t index, std::vector<databases::ColumnD
     return invalidate(index, "its columns changed several times before the job read the first change");
   databases::TableDefinition altered = before;
   altered.columns = std::move(*columns);
-  altered.key.clear();
-  for (const std::uint32_t column : before.key) {
-    if (const auto place = databases::find_column(altered, before.columns[column])) altered.key.push_back(*place);
-  }
+  const auto moved = [&](const std::vector<std::uint32_t>& old) {
+    std::vector<std::uint32_t> places;
+    for (const std::uint32_t column : old) {
+      if (const auto place = databases::find_column(altered, before.columns[column])) places.push_back(*place);
+    }
+    return places;
+  };
+  altered.key = moved(before.key);
+  altered.index = moved(before.index);
   alter(index, altered);
 }
 
-void SchemaChanges::follow_catalog(Connection& server, const SourceTables& tables, const SlotProgress& before) {
-  std::set<std::uint32_t> redefined;
-  for (std::size_t index = kFirstTable; index < before.size(); ++index) {
-    if (before[index].definition != progress(index).definition) redefined.insert(before[index].table);
-  }
+void SchemaChanges::follow_catalog(const Connect& server, const SourceTables& tables, const std::set<std::uint32_t>& redefined) {
   follow_drops(tables);
   follow_renames(tables);
   for (std::size_t index = kFirstTable; index < session_.progress().size(); ++index) {
     const SourceTablePtr& now = tables.at(progress(index).table);
     // A table that is being dropped or renamed looks unpublished, and the next check decides.
     if (!progress(index).begun() || redefined.contains(now->shape.number) || !now->is_ready()) continue;
-    // The new copy lacks the rows of a lost partition, so the mirror's policy for TRUNCATE decides whether the target keeps them.
-    if (has_lost_partition(progress(index), now->shape))
-      hand_on_({.step = {index, CaptureStep::Invalidated{}}, .change = DatabaseChange{DatabaseAction::Truncate, definition(index).id()}});
-    else if (const std::string why = unlogged_difference(server, progress(index), *now); !why.empty()) invalidate(index, why);
-    else alter(index, now->definition);
+    const auto [why, may_have_lost_rows] = unlogged_difference(server(), progress(index), *now);
+    // The new copy lacks such rows, so the mirror's policy for TRUNCATE decides whether the target keeps them.
+    if (may_have_lost_rows) {
+      hand_on_({.step = {index, CaptureStep::Invalidated{}},
+                .change = DatabaseChange{DatabaseAction::Truncate, definition(index).id(), {}, kSomeRows}});
+    } else if (!why.empty()) {
+      invalidate(index, why);
+    } else {
+      alter(index, now->definition);
+    }
     hand_on_({{index, CaptureStep::Checked{{now, &now->shape}}}});
   }
 }

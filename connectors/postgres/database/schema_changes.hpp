@@ -3,6 +3,8 @@
 // existing rows, the table is invalidated and copied again. For the thread of a feed.
 #pragma once
 
+#include <set>
+
 #include <weir/postgres/capture_session.hpp>
 #include <weir/postgres/source_catalog.hpp>
 
@@ -18,9 +20,9 @@ class SchemaChanges {
   /// `hand_on` passes a step to the session.
   SchemaChanges(const CaptureSession& session, std::function<void(Captured)> hand_on) : session_(session), hand_on_(std::move(hand_on)) {}
 
-  /// Emits the drops, renames and alterations that a state of the catalog shows. The log must have been read up to that state. `before` is
-  /// the progress when the state was read; a table that the log has redefined since then keeps its columns.
-  void follow_catalog(Connection& server, const SourceTables& tables, const SlotProgress& before);
+  /// Emits the drops, renames and alterations that a state of the catalog shows. The log must have been read up to that state. The tables
+  /// that were redefined since the state was read keep their columns.
+  void follow_catalog(const Connect& server, const SourceTables& tables, const std::set<std::uint32_t>& redefined);
   /// Emits the definition for the changes that follow. `logged` has names and types; `now` is null if the catalog lacks the table.
   void follow_log(std::size_t index, std::vector<databases::ColumnDefinition> logged, const SourceTable* now);
 

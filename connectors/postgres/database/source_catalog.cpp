@@ -7,16 +7,19 @@
 namespace weir::postgres {
 namespace {
 
-/// OID, schema, name, version, database and server. A catalog row gets a new xmin whenever it is updated.
+/// OID, schema, name, version, database, server, ownership and row-level security. A catalog row gets a new xmin whenever it is updated.
+/// The schema repack has the temporary tables of pg_repack.
 std::string listing_query(const std::string& publication) {
   return R"(SELECT c.oid, nspname, relname, concat_ws(' ', c.xmin, n.xmin, has_table_privilege(c.oid, 'SELECT'),
       (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = c.oid),
       (SELECT sum(xmin::text::bigint) FROM pg_index WHERE indrelid = c.oid),
       (SELECT sum(oid::bigint) FROM pg_publication_rel WHERE prrelid = c.oid),
       (SELECT sum(xmin::text::bigint) FROM pg_publication), (SELECT sum(xmin::text::bigint) FROM pg_enum),
+      (SELECT sum(a.xmin::text::bigint) FROM pg_class t JOIN pg_attribute a ON attrelid = t.oid WHERE relkind = 'c'),
+      row_security_active(c.oid),
       (nspname, relname) IN (SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = )" +
          quote_text(publication) + ")), current_database(), (" + databases::server_identity_query(databases::Product::Postgres) +
-         ") FROM " + kUserTables;
+         "), pg_has_role(relowner, 'USAGE'), row_security_active(c.oid) FROM " + kUserTables + " AND nspname <> 'repack'";
 }
 
 /// For each column, whether it is nullable, and the value of the rows that are older than it. Only leaves store that value.
@@ -26,6 +29,22 @@ std::string backfill_query(const TableShape& shape) {
          comma_list(shape.leaves, [](const LeafShape& leaf) { return std::to_string(leaf.number); }) +
          "}'::oid[]) LIMIT 1) FROM pg_attribute a WHERE attnum > 0 AND NOT attisdropped AND attrelid = " + std::to_string(shape.number) +
          " ORDER BY attnum";
+}
+
+/// The positions of the columns of a unique index that a target can have too.
+std::vector<std::uint32_t> unique_columns(Connection& server, const SourceTable& table) {
+  const auto& columns = table.definition.columns;
+  std::vector<std::uint32_t> places;
+  for (const Tuple& row :
+       server.run("SELECT unnest((indkey::int2[])[0:indnkeyatts - 1]) FROM (SELECT * FROM pg_index WHERE indisunique AND "
+                  "indexprs IS NULL AND indpred IS NULL AND indrelid = " +
+                  std::to_string(table.shape.number) + " ORDER BY indexrelid LIMIT 1) i")) {
+    const auto found = std::ranges::find(columns, std::stoul(row.at(0).value_or("0")), &databases::ColumnDefinition::id);
+    if (found == columns.end() || found->type.kind == databases::TypeKind::Other || found->type.kind == databases::TypeKind::Json)
+      return {};
+    places.push_back(static_cast<std::uint32_t>(found - columns.begin()));
+  }
+  return places;
 }
 
 /// Empty unless the key is unique after every change, and the log has all its columns.
@@ -71,7 +90,8 @@ SourceTablePtr SourceCatalog::read_table(Connection& server, std::uint32_t numbe
   const auto text = [&](std::size_t column) { return listed.at(column).value_or(""); };
   SourceTable table{.shape = read_table_shape(server, number, publication_),
                     .definition = {.server = text(5), .database = text(4), .schema = text(1), .name = text(2)},
-                    .version = text(3)};
+                    .version = text(3),
+                    .is_owned = text(6) == "t"};
   const std::vector<Tuple> details = server.run(backfill_query(table.shape));
   for (std::size_t index = 0; const ColumnShape& column : table.shape.columns) {
     const Tuple& detail = details.at(index++);
@@ -81,7 +101,8 @@ SourceTablePtr SourceCatalog::read_table(Connection& server, std::uint32_t numbe
     table.definition.columns.push_back(std::move(defined));
   }
   table.definition.key = usable_key(table);
-  table.fault = capture_fault(table);
+  if (table.definition.key.empty()) table.definition.index = unique_columns(server, table);
+  table.fault = text(7) == "t" ? "it has row-level security; give the user the attribute BYPASSRLS" : capture_fault(table);
   return std::make_shared<const SourceTable>(std::move(table));
 }
 

@@ -14,6 +14,7 @@ struct SourceTable {
   databases::TableDefinition definition;  // with the columns that the log has
   std::string fault = {};                 // why it cannot be captured, with the remedy
   std::string version = {};
+  bool is_owned = false;  // so that the user may publish it
 
   /// For quote_table().
   std::string name() const { return definition.schema + "." + definition.name; }

@@ -6,7 +6,9 @@
 #include <weir/base/hex.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
+#include <weir/encoding/utf8.hpp>
 #include <weir/postgres/connection.hpp>
+#include <weir/postgres/dependent_views.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -79,7 +81,7 @@ class MirrorDialect final : public databases::TargetDialect {
     const bool has_date = kind == Date || kind == Timestamp || kind == Instant;
     if (kind == Binary) out.append(R"(E'\\x)").append(hex_text(text)) += '\'';
     else if (has_date && text.find_first_not_of("0-:. ") == std::string_view::npos) out += "'-infinity'";
-    else if (has_date ? is_impossible_date(text) : text.find('\0') != std::string_view::npos) return false;
+    else if (has_date ? is_impossible_date(text) : text.find('\0') != std::string_view::npos || !is_utf8(text)) return false;
     else out += quote_text(text);
     return true;
   }
@@ -101,6 +103,17 @@ class MirrorDialect final : public databases::TargetDialect {
            comma_list(columns, [](const std::string& name) { return name + " = excluded." + name; });
   }
 
+  std::string merge(const std::string& into, const std::string& from, const std::vector<std::string>& key,
+                    const std::vector<std::string>& columns) const override {
+    const auto row_of = [](const char* table, const std::vector<std::string>& names) {
+      return "ROW(" + comma_list(names, [&](const std::string& name) { return table + ("." + name); }) + ")";
+    };
+    const std::string list = joined(columns, ", ");
+    return "INSERT INTO " + into + " (" + list + ") SELECT " + list + " FROM " + from + " n WHERE NOT EXISTS (SELECT FROM " + into +
+           " o WHERE " + row_of("o", key) + " = " + row_of("n", key) + " AND " + row_of("o", columns) + "::text = " + row_of("n", columns) +
+           "::text)" + on_conflict(key, columns);
+  }
+
   databases::Statements create_table(const TargetName& table, const std::string& elements) const override {
     return {create_schema(table.schema), "CREATE TABLE " + quoted(table) + " (" + elements + ")"};
   }
@@ -116,8 +129,26 @@ class MirrorDialect final : public databases::TargetDialect {
   }
 
   std::string change_type(const std::string& table, const TargetColumn& column) const override {
-    return "ALTER TABLE " + table + " ALTER COLUMN " + column.name + " TYPE " + column.declared + " USING " + column.name +
-           "::" + column.declared;
+    // Not every type has a cast to every other, but the table is empty unless the change is a widening, which has one.
+    const auto alteration = [&](const std::string& value) {
+      return "ALTER TABLE " + table + " ALTER COLUMN " + column.name + " TYPE " + column.declared + " USING " + value +
+             "::" + column.declared;
+    };
+    return with_recreated_views(table, "DO " + quote_text("BEGIN " + alteration(column.name) + "; EXCEPTION WHEN cannot_coerce THEN " +
+                                                          alteration(column.name + "::text") + "; END"));
+  }
+
+  std::string drop_column(const std::string& table, const std::string& column) const override {
+    const std::string now = std::to_string(std::chrono::system_clock::now().time_since_epoch().count());
+    return drop_unless_viewed(table, column, quote(databases::hashed_name("weir_dropped", column + now)));
+  }
+
+  databases::Statements drop_key(const std::string& table, const std::vector<TargetColumn>& key) const override {
+    const std::string name =
+        "(SELECT quote_ident(conname) FROM pg_constraint WHERE contype = 'p' AND conrelid = " + quote_text(table) + "::regclass)";
+    return {
+        "DO " + quote_text("BEGIN EXECUTE " + quote_text("ALTER TABLE " + table + " DROP CONSTRAINT ") + " || " + name + "; END"),
+        "ALTER TABLE " + table + comma_list(key, [](const TargetColumn& column) { return " ALTER " + column.name + " DROP NOT NULL"; })};
   }
 
  private:

@@ -3,8 +3,10 @@
 #include <weir/base/text.hpp>
 #include <weir/connectors/database_mirror.hpp>
 #include <weir/encoding/percent.hpp>
+#include <weir/postgres/checksum_reader.hpp>
 #include <weir/postgres/mirror_dialect.hpp>
 #include <weir/postgres/table_session.hpp>
+#include <weir/postgres/table_writer.hpp>
 
 namespace weir {
 namespace postgres {
@@ -47,6 +49,11 @@ class MirrorDatabase final : public databases::TargetDatabase {
     server_.expect_answers_within(Duration(60'000), [] { return true; });  // DDL may take hours; keepalive detects a lost machine
     properties_ = {server_.title(), server_.value(databases::server_identity_query(databases::Product::Postgres)).value_or(""),
                    server_.value("SELECT current_database()").value_or(""), "weir_mirror", true};
+    // All sessions share the server's lock table, so the mirror takes at most half of it.
+    properties_.most_locks = std::stoul(server_
+                                            .value("SELECT current_setting('max_locks_per_transaction')::bigint * (current_setting("
+                                                   "'max_connections')::int + current_setting('max_prepared_transactions')::int) / 2")
+                                            .value_or("0"));
     server_.run(begin_writing() +
                 "SELECT pg_advisory_xact_lock(hashtext('weir markers')); CREATE TABLE IF NOT EXISTS weir_markers "
                 "(lane text PRIMARY KEY, number bigint NOT NULL, sink text NOT NULL, written timestamptz NOT NULL); "
@@ -55,7 +62,15 @@ class MirrorDatabase final : public databases::TargetDatabase {
 
   const Properties& properties() const override { return properties_; }
   const databases::TargetDialect& dialect() const override { return *dialect_; }
-  Rows run(const std::string& statements) override { return server_.run(statements); }
+  Rows run(const std::string& statements) override {
+    using Of = databases::Rejection::Of;
+    try {
+      return server_.run(statements);
+    } catch (const ServerRefusal& refusal) {
+      server_.go_on();
+      throw databases::Rejection(refusal.what(), is_fault_of_rows(refusal) ? Of::Row : Of::Table);
+    }
+  }
 
   databases::ExistingTable describe(const databases::TargetName& table) override {
     refuse_cascades(table);
@@ -80,6 +95,36 @@ class MirrorDatabase final : public databases::TargetDatabase {
                           oid_of(table));
   }
 
+  /// The mirror's own indexes have names that begin with weir_.
+  databases::Additions additions_to(const databases::TargetName& table) override {
+    const std::string dependents = "SELECT FROM pg_depend d WHERE refclassid = 'pg_class'::regclass AND refobjid = c.oid AND ";
+    const Rows found =
+        run("SELECT EXISTS (" + dependents + "deptype = 'n'), relacl IS NOT NULL OR relkind = 'p' OR relrowsecurity OR reloptions IS NOT " +
+            "NULL OR pg_get_userbyid(relowner) <> current_user OR EXISTS (SELECT FROM pg_description WHERE objoid = c.oid) OR EXISTS " +
+            "(SELECT FROM pg_attribute WHERE attrelid = c.oid AND attacl IS NOT NULL) OR EXISTS (" + dependents + "deptype = 'a' AND " +
+            "classid <> 'pg_attrdef'::regclass AND objid NOT IN (SELECT oid FROM pg_constraint WHERE conrelid = c.oid AND contype IN " +
+            "('p', 'n') UNION ALL SELECT indexrelid FROM pg_index WHERE indrelid = c.oid AND starts_with((SELECT relname FROM pg_class " +
+            "WHERE oid = indexrelid), 'weir_'))) FROM pg_class c WHERE oid = " + oid_of(table));
+    if (found.empty()) return databases::Additions::None;
+    return found[0][0] == "t"   ? databases::Additions::Dependents
+           : found[0][1] == "t" ? databases::Additions::Some
+                                : databases::Additions::None;
+  }
+
+  bool has(databases::OptionalTable table) override {
+    return server_.value("SELECT to_regclass(" + quote_text(name_of(table)) + ")").has_value();
+  }
+
+  void create(databases::OptionalTable table) override {
+    if (has(table)) return;
+    server_.run("CREATE TABLE " + name_of(table) +
+                (table == databases::OptionalTable::Backlog
+                     ? " (place bigint, source_table bigint, mirror bigint NOT NULL, commit_number bigint NOT NULL, bytes int NOT NULL, "
+                       "content text NOT NULL, PRIMARY KEY (place, source_table))"
+                     : " (id bigint PRIMARY KEY, mirror bigint NOT NULL, source_table bigint NOT NULL, table_name text NOT NULL, "
+                       "action text NOT NULL, row_text text NOT NULL, error text NOT NULL, rejected_at timestamptz NOT NULL)"));
+  }
+
   /// Like a logical replica, the mirror bypasses triggers and foreign keys if it may.
   void begin() override {
     role_ = server_.value(session_.begin() +
@@ -87,8 +132,22 @@ class MirrorDatabase final : public databases::TargetDatabase {
                           "SET LOCAL session_replication_role = replica; EXCEPTION WHEN insufficient_privilege THEN END; END'; "
                           "SET CONSTRAINTS ALL DEFERRED; SHOW session_replication_role");
   }
-  void alter(const databases::Statements& statements) override { run(joined(statements, "; ")); }
-  void commit() override { run("COMMIT"); }
+
+  void alter(const std::vector<databases::TableStatement>& statements) override {
+    for (auto next = statements.begin(); next != statements.end();) {
+      const databases::SchemaVersion table = next->table;
+      std::string texts;
+      for (; next != statements.end() && next->table == table; ++next) texts += next->text + "; ";
+      try {
+        run(texts);
+      } catch (const databases::Rejection& rejection) {
+        throw databases::TableFault(table, rejection.what());
+      }
+    }
+  }
+
+  void commit() override { server_.run("COMMIT"); }
+  void roll_back() override { server_.run("ROLLBACK"); }
 
   std::uint64_t marker(const std::string& lane) override {
     return std::stoull(server_.value("SELECT max(number) FROM weir_markers WHERE lane = " + quote_text(lane)).value_or("0"));
@@ -107,8 +166,8 @@ class MirrorDatabase final : public databases::TargetDatabase {
     if (role_ == "replica") return;
     const Rows keys = run("SELECT conname FROM pg_constraint WHERE confdeltype IN ('c', 'n', 'd') AND confrelid = " + oid_of(table));
     if (keys.empty()) return;
-    throw PermanentFailure(server_.title() + ": the ON DELETE action of the foreign key '" + keys[0][0].value() +
-                           "' could lose rows; drop it, or GRANT SET ON PARAMETER session_replication_role to the user");
+    throw databases::Rejection(server_.title() + ": the ON DELETE action of the foreign key '" + keys[0][0].value() +
+                               "' could lose rows; drop it, or GRANT SET ON PARAMETER session_replication_role to the user");
   }
 
   TableSession session_;
@@ -130,6 +189,12 @@ databases::MirrorWriterPtr PostgresMirror::writer() const {
     const postgres::Connection login(server, stop, postgres::Connection::Mode::Transactions);
   };
   return databases::make_database_mirror(connect, policy, buffer_bytes, check);
+}
+
+MirrorSourceOptions PostgresMirror::source_options() const {
+  const postgres::Server server{connection, password, key_password};
+  return MirrorSourceOptions::for_database(policy, [server = database.empty() ? server : postgres::in_database(server, database)](
+                                                       const StopSignal& stop) { return postgres::make_checksum_reader(server, stop); });
 }
 
 }  // namespace weir

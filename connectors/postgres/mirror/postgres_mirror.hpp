@@ -7,6 +7,7 @@
 
 #include <weir/connectors/mirror_writer.hpp>
 #include <weir/connectors/secret.hpp>
+#include <weir/connectors/source_options.hpp>
 
 namespace weir {
 
@@ -27,6 +28,8 @@ struct PostgresMirror {
     return writer();
   }
   databases::MirrorWriterPtr writer() const;
+  /// For the source's field `mirror`, with which it holds and copies single tables, and can verify the target.
+  MirrorSourceOptions source_options() const;
 };
 
 }  // namespace weir

@@ -148,6 +148,13 @@ class ScanEvents {
   std::vector<std::string_view> tables_;  // "schema.name" of each record
 };
 
+void report_truncation(const CdcScan& scan, const postgres::CapturedTable& table) {
+  const std::string text = "'" + table.name + "' was truncated";
+  if (scan.table.options.text("scan.unlogged-changes") == "fail")
+    throw PermanentFailure(text + "; to continue with the rows that were read, set 'scan.unlogged-changes' = 'warn'; or start over");
+  warn(table.scan, text + "; the rows that were read stay in the results");
+}
+
 class CdcRows final : public postgres::TableCapture {
  public:
   CdcRows(postgres::CaptureOptions options, const std::vector<CdcScan>& scans) : TableCapture(std::move(options)) {
@@ -159,7 +166,7 @@ class CdcRows final : public postgres::TableCapture {
     const ReadResult result =
         read_changes(max_records, [&](std::size_t scan, postgres::ChangeMaker& maker, const postgres::Captured& captured) {
           if (captured.before || captured.after) scans_[scan].add(maker, captured, position().record);
-          else warn(maker.table().scan, "'" + maker.table().name + "' was truncated; the rows that were read stay in the results");
+          else report_truncation(scans_[scan].scan(), maker.table());
         });
     scans_.front().move_to(first);
     for (ScanEvents& events : scans_) {

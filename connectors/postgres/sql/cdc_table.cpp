@@ -156,7 +156,7 @@ extern "C" void weir_postgres_database_source(const DatabaseScan& scan, GraphNod
   if (skips_snapshot(scan.capture))
     throw TableError("a whole PostgreSQL database cannot be read without its snapshot; remove the startup mode");
   const postgres::CaptureOptions capture = slot_options_of(scan.capture, jdbc_address(scan.connection).server);
-  node = source_node([capture, tables = scan.tables] { return postgres::database_source(capture, tables); });
+  node = source_node([capture, tables = scan.tables, mirror = scan.mirror] { return postgres::database_source(capture, tables, mirror); });
   node.make = FactoryWithCleanup{std::move(node.make), capture.cleanup};
   node.transactional = true;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <weir/connectors/mirror_writer.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/tables/table_options.hpp>
 
 namespace weir::rows {
@@ -17,5 +18,7 @@ using MirrorFactory = std::function<databases::MirrorWriterPtr()>;
 
 /// A module defines `extern "C" void weir_NAME_database_sink(...)` with this signature. It contacts no server, and throws TableError.
 using DatabaseSinkEntry = void(const DatabaseWrite& write, MirrorFactory& factory);
+/// The same for `weir_NAME_database_target`, which the modules of databases define too.
+using DatabaseTargetEntry = void(const DatabaseWrite& write, MirrorSourceOptions& options);
 
 }  // namespace weir::rows

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <weir/connectors/database_change.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -13,6 +14,7 @@ struct DatabaseScan {
   /// The OPTIONS hint, with the rules and defaults of the module's CDC connector. It has no address, user or table names.
   TableOptions capture;
   databases::TableFilter tables;
+  MirrorSourceOptions mirror;
 };
 
 /// A module defines `extern "C" void weir_NAME_database_source(...)` with this signature. It sets `node` to a source_node() of

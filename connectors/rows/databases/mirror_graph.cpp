@@ -71,16 +71,28 @@ MirrorPolicy mirror_policy_of(const MirrorSpec& spec, const Options& job_options
   const auto behavior = options.is(kBehavior, "try_evolve") ? SchemaChangeBehavior::Evolve
                                                             : static_cast<SchemaChangeBehavior>(options.choice(kBehavior).value());
   MirrorPolicy policy{.schema_changes = {job_options, spec.live_option, behavior}};
+  policy.table_errors = static_cast<TableErrors>(options.choice("table-errors").value());
   if (!spec.target.connection) return policy;
   if (options.is("sink.existing-rows", "replace")) policy.existing_rows = ExistingRows::Replace;
-  if (options.is("sink.invalid-values", "null")) policy.invalid_values = InvalidValues::Null;
+  policy.invalid_values = static_cast<InvalidValues>(options.choice("sink.invalid-values").value());
+  if (!is_iceberg_side(spec.target) && options.is("sink.truncated-rows", "keep")) policy.truncated_rows = TruncatedRows::Keep;
   return policy;
 }
 
-GraphNode mirror_sink_node(const MirrorSpec& spec, const Options& job_options) {
-  const MirrorSpec::Side& target = spec.target;
-  const DatabaseWrite write{target.connection ? with_connector_rules(*target.connection) : TableOptions(), target.database, target.options,
-                            mirror_policy_of(spec, job_options)};
+MirrorSourceOptions mirror_source_options(const MirrorSpec::Side& target, const DatabaseWrite& write) {
+  MirrorSourceOptions source{.table_errors = write.policy.table_errors};
+  if (!target.connection || is_iceberg_side(target)) return source;
+  mirror_entry<DatabaseTargetEntry>(target, "database_target")(write, source);
+  const TableOptions& options = target.options;
+  source.copy_wait = options.duration("copy.wait");
+  source.verify_every = options.duration("verify.interval");
+  source.verify_repairs = options.enabled("verify.repair");
+  source.verified_rows_per_s = static_cast<double>(options.integer("verify.rows-per-second").value());
+  if (source.verify_repairs && !source.verify_every) options.refuse("verify.repair", "needs 'verify.interval'");
+  return source;
+}
+
+GraphNode mirror_sink_node(const MirrorSpec::Side& target, const DatabaseWrite& write) {
   MirrorFactory factory;
   mirror_entry<DatabaseSinkEntry>(target, "database_sink")(write, factory);
   GraphNode node;
@@ -103,12 +115,15 @@ MirrorGraph mirror_graph(MirrorSpec spec, const Options& job_options) {
   const char* const group = !spec.target.connection ? "mirror-kafka" : is_iceberg_side(spec.target) ? "mirror-iceberg" : "mirror-database";
   for (OptionNotice& notice : spec.target.options.apply(option_group(group), "mirror")) made.notices.push_back(std::move(notice));
 
+  const MirrorSpec::Side& target = spec.target;
+  const DatabaseWrite write{target.connection ? with_connector_rules(*target.connection) : TableOptions(), target.database, target.options,
+                            mirror_policy_of(spec, job_options)};
   GraphNode source;
   const DatabaseScan scan{with_connector_rules(spec.source.connection.value()), spec.source.database, spec.source.options,
-                          mirrored_tables(spec)};
+                          mirrored_tables(spec), mirror_source_options(target, write)};
   mirror_entry<DatabaseSourceEntry>(spec.source, "database_source")(scan, source);
   source.transactional = true;
-  GraphNode sink = mirror_sink_node(spec, job_options);
+  GraphNode sink = mirror_sink_node(target, write);
   const std::string name = spec.source.name() + "-to-" + spec.target.name();
   source.name = name + "/source";
   sink.name = name + "/sink";

@@ -16,6 +16,7 @@
 #include <weir/actors/preemption.hpp>
 #include <weir/actors/run_queue.hpp>
 #include <weir/actors/scheduler.hpp>
+#include <weir/actors/task_mirrors.hpp>
 #include <weir/actors/task_reporter.hpp>
 #include <weir/actors/task_views.hpp>
 #include <weir/base/clock.hpp>
@@ -36,7 +37,7 @@ constexpr std::int64_t kLongRunNs = 3'000'000;           // longer than a task o
 constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a moment without a thread costs little
 constexpr std::chrono::microseconds kStepAside(50);      // in which the actor's turn ends
 
-class TaskShell final : public TaskEnvironment, public TaskClocks, private CrashSite {
+class TaskShell final : public TaskEnvironment, public TaskClocks, public TaskMirrors, private CrashSite {
  public:
   TaskShell(caf::event_based_actor* self, TaskActorOptions options)
       : self_(self), options_(std::move(options)), operators_(options_.plan->name(wiring().vertex)) {}
@@ -133,7 +134,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, private Crash
     if (!task_ || !running_ || failed_) return reply(std::nullopt);
     if (wanted.view.starts_with(kIngestPrefix)) return guarded([&] { ask_ingest_target(ingest_, wanted, reply); });
     std::optional<wire::TaskViews> answer;
-    guarded([&] { answer = views_.answer(wanted); });
+    guarded([&] { answer = wanted.view == kMirrorQuestion ? ask_mirrors(wanted) : views_.answer(wanted); });
     reply(std::move(answer));
   }
 

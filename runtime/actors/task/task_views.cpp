@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/mirror_endpoint.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir {
@@ -21,6 +22,7 @@ bool keeps_views(const Plan& plan, const Vertex& vertex) {
 
 bool is_addressed(const Plan& plan, std::uint32_t task, const wire::ViewQuestion& wanted) {
   if (wanted.node != 0 && wanted.task != task) return false;
+  if (wanted.view == kMirrorQuestion) return plan.tasks[task].index == 0;
   const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
   if (!wanted.view.starts_with(kIngestPrefix)) return keeps_views(plan, vertex);
   const GraphNode& head = plan.graph.nodes[vertex.nodes.front()];

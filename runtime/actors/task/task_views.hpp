@@ -21,7 +21,7 @@ namespace weir {
 
 /// Whether the tasks of a vertex hold a materialized view.
 bool keeps_views(const Plan& plan, const Vertex& vertex);
-/// Whether a question is for this task: it holds a view, or is the first task of the source that the question names.
+/// Whether a question is for this task: it holds a view, or is the first task of the source that the question names, or may be a mirror's.
 bool is_addressed(const Plan& plan, std::uint32_t task, const wire::ViewQuestion& wanted);
 
 /// Handles a question for a source. `target` is null if the source accepts no rows by POST. `reply` may be called later, or never.

@@ -43,6 +43,8 @@ enum class Cause : std::uint8_t {
   SlowSource,
   Backpressure,
   SlowCheckpoint,
+  HeldTables,
+  DifferingRows,
   BadRows,
   LateData,
 };

@@ -5,6 +5,7 @@
 
 #include <weir/base/error_codes.hpp>
 #include <weir/coordination/backlog_causes.hpp>
+#include <weir/coordination/drift_rules.hpp>
 #include <weir/coordination/phrases.hpp>
 
 namespace weir::diagnosis {
@@ -74,6 +75,7 @@ RunningRules::Result RunningRules::find(const JobPicture& picture, Findings& fin
   find_late_data(picture, findings);
   find_unreadable_input(picture, findings);
   bad_fields_.find(picture, findings);
+  find_drift(picture, findings);
   event_pace_.find(picture, findings);
   find_full_state_disk(picture, findings);
   if (!picture.covers(kLeastEvidence)) return {};

@@ -6,6 +6,7 @@ import {
 } from '../base/base.js';
 import { mostly, own_share, time_bar } from '../graph/shares.js';
 import { diagnosis, lag_text } from './health.js';
+import { has_mirror, tables } from './mirrors.js';
 
 /** @typedef {{ job: Api.Job, plan: Api.Flow, now: number }} Props */
 
@@ -177,7 +178,8 @@ function script({ job }) {
 
 /** @param {Api.Job} job @returns {[string, (props: Props) => Child][]} */
 const tabs_of = (job) => Object.entries({
-  tasks, operators, checkpoints, ...(owns(job) && { changes, options }), metrics, ...(owns(job) && can('submit') && { script }),
+  tasks, ...(owns(job) && has_mirror(job) && { tables }),
+  operators, checkpoints, ...(owns(job) && { changes, options }), metrics, ...(owns(job) && can('submit') && { script }),
 });
 
 /** @param {Props} props */

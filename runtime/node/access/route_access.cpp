@@ -18,7 +18,8 @@ constexpr std::string_view kReaderRoutes =
 /// A developer must also own the job or the preview in the path. The handlers of bundles and posted rows check their owners.
 constexpr std::string_view kDeveloperRoutes =
     " submitJob forgetJob listLogs listRecentLines listChanges changeJob withdrawChange tapJob cancelJob stopJob startJob savepointJob"
-    " ingestRows checkSubmission checkScript packScript startPreview readPreview endPreview uploadBundle getBundle describeBundle ";
+    " ingestRows checkSubmission checkScript packScript startPreview readPreview endPreview uploadBundle getBundle describeBundle"
+    " listMirrors commandMirror ";
 /// These change neither the cluster nor a job's definition, although their method is not GET. Statements are audited where they run.
 constexpr std::string_view kUnauditedRoutes =
     " query subscribe tapJob ingestRows checkSubmission checkScript packScript startPreview readPreview endPreview ";
@@ -42,6 +43,7 @@ T answered_record(const HttpAnswer& answer) {
 
 /// Returns what the path of a successful request does not say, or nothing for a dry run.
 std::optional<std::string> audit_details(const RouteMatch& found, const HttpAnswer& answer) {
+  if (is_route_among(found, " commandMirror ")) return std::nullopt;  // the handler has the command
   if (is_route_among(found, " changeJob startJob withdrawChange ")) {
     const auto change = answered_record<api::ChangeInfo>(answer);
     return change.id == 0 ? std::nullopt : std::optional(": change " + std::to_string(change.id) + ", " + change.what);

@@ -1,6 +1,7 @@
 // The JSON that only nodes, admin ports and clients need.
 #include <weir/node/api_json.hpp>
 
+#include <weir/dataflow/mirror_records.hpp>
 #include <weir/node/node_status_types.hpp>
 #include <weir/node/query_types.hpp>
 #include <weir/node/script_types.hpp>
@@ -41,6 +42,9 @@ WEIR_API_TYPE(QueryRequest)
 WEIR_API_TYPE(QueryResult)
 WEIR_API_TYPE(SubscribeRequest)
 WEIR_API_TYPE(IngestResult)
+WEIR_API_TYPE(MirrorCommand)
+WEIR_API_TYPE(MirrorInfo)
+WEIR_API_TYPE(MirrorList)
 WEIR_API_TYPE(ServerInfo)
 WEIR_API_TYPE(ScriptRequest)
 WEIR_API_TYPE(ScriptInfo)

@@ -29,7 +29,7 @@ std::string_view page_file_type(std::string_view name) {
 /// Returns the length of the comment that starts at `at`, or 0.
 std::size_t comment_size(std::string_view script, std::size_t at, bool begins_line) {
   const std::string_view rest = script.substr(at);
-  if (begins_line && rest.starts_with("//")) return std::min(rest.find('\n'), rest.size());
+  if (rest.starts_with(begins_line ? "//" : "  // ")) return std::min(rest.find('\n'), rest.size());
   const std::size_t end = rest.starts_with("/** ") || rest.starts_with("/**\n") ? rest.find("*/", 3) : std::string_view::npos;
   return end == std::string_view::npos ? 0 : end + 2;
 }

@@ -100,13 +100,14 @@ HttpAnswer HttpRoutes::route(const HttpCall& request, const RouteMatch& found) {
 bool HttpRoutes::serves(const Route::NodeHandler& handler) const {
   if (options_.is_node() || handler == Route::NodeHandler(&ServerRoutes::server)) return true;
   if (std::holds_alternative<HttpHandler IngestRoutes::*>(handler)) return true;
+  if (std::holds_alternative<HttpHandler MirrorRoutes::*>(handler)) return true;
   if (std::holds_alternative<HttpHandler LogRoutes::*>(handler)) return options_.gather_logs != nullptr;
   const bool of_sql = std::holds_alternative<HttpHandler SqlRoutes::*>(handler);
   return of_sql && options_.queries != nullptr && handler != Route::NodeHandler(&SqlRoutes::pack);
 }
 
 HttpAnswer HttpRoutes::call(const Route::NodeHandler& handler, const HttpCall& call) {
-  const auto groups = std::tie(bundles_, tokens_, ingest_, jobs_, logs_, server_, sql_);
+  const auto groups = std::tie(bundles_, tokens_, ingest_, mirrors_, jobs_, logs_, server_, sql_);
   return std::visit([&]<class Group>(HttpHandler Group::* member) { return (std::get<Group&>(groups).*member)(call); }, handler);
 }
 

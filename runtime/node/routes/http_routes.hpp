@@ -44,6 +44,7 @@ class HttpRoutes {
   BundleReader reader_{options_, cluster_};
   BundleRoutes bundles_{options_, reader_};
   IngestRoutes ingest_{options_, cluster_};
+  MirrorRoutes mirrors_{options_, cluster_};
   TokenRoutes tokens_{options_};
   JobRoutes jobs_{options_, cluster_, reader_};
   LogRoutes logs_{options_, cluster_};

@@ -55,7 +55,7 @@ struct HttpRoutesOptions {
   const RecentLog* recent = nullptr;       // this node's lines; outlives the routes
   std::function<void(std::shared_ptr<BundleCall>)> fetch_bundle = {};  // from another node; none: there are no others
   std::chrono::milliseconds fetch_timeout{20'000};
-  AskTasks ask_tasks = {};                       // for posted rows
+  AskTasks ask_tasks = {};                       // for posted rows and mirrors
   EntryStore* entries = nullptr;                 // outlives the routes; null in a standalone program
   std::function<api::NodeStatus()> status = {};  // this node's own view; none in a standalone program
   std::function<bool()> is_disk_hung = {};

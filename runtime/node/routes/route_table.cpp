@@ -3,6 +3,7 @@
 #include <weir/actors/restore_types.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/parse_whole.hpp>
+#include <weir/dataflow/mirror_records.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/catalog_support.hpp>
 #include <weir/node/entry_handlers.hpp>
@@ -119,6 +120,12 @@ std::span<const Route> route_table() {
     {"POST", "/api/v1/jobs/{id}/tap", "tapJob", Cluster, {.jobs = tap},
      "Samples the rows of a stream; the tap stays open for three seconds after each request",
      {{200, "the rows since the previous request", kJsonOf<api::TapRows>}, {409}}, kJsonOf<api::TapRequest>},
+    {"GET", "/api/v1/jobs/{id}/mirrors", "listMirrors", Cluster, {.node = &MirrorRoutes::list},
+     "Lists the tables of the job's database mirrors with their states, and the latest verification",
+     {{200, "the mirrors", kJsonOf<api::MirrorList>}, {409}}},
+    {"POST", "/api/v1/jobs/{id}/mirrors", "commandMirror", Cluster, {.node = &MirrorRoutes::command},
+     "Copies, pauses, resumes, skips or verifies tables of a database mirror",
+     {{202, "the mirror as it was when it accepted the command", kJsonOf<api::MirrorInfo>}, {409}}, kJsonOf<api::MirrorCommand>},
     {"POST", "/api/v1/jobs/{id}/cancel", "cancelJob", Cluster, {.leader = cancel},
      "Cancels the job without a final checkpoint", {{202, "the job is being cancelled", kJsonOf<api::JobInfo>}, {409}}},
     {"POST", "/api/v1/jobs/{id}/stop", "stopJob", Cluster, {.leader = stop},

@@ -12,6 +12,7 @@
 #include <weir/node/ingest_routes.hpp>
 #include <weir/node/job_routes.hpp>
 #include <weir/node/log_routes.hpp>
+#include <weir/node/mirror_routes.hpp>
 #include <weir/node/server_routes.hpp>
 #include <weir/node/sql_routes.hpp>
 #include <weir/node/token_routes.hpp>
@@ -31,7 +32,7 @@ struct Route {
   };
   using NodeHandler =
       std::variant<HttpHandler BundleRoutes::*, HttpHandler TokenRoutes::*, HttpHandler JobRoutes::*, HttpHandler LogRoutes::*,
-                   HttpHandler ServerRoutes::*, HttpHandler SqlRoutes::*, HttpHandler IngestRoutes::*>;
+                   HttpHandler ServerRoutes::*, HttpHandler SqlRoutes::*, HttpHandler IngestRoutes::*, HttpHandler MirrorRoutes::*>;
   /// A route without a `node` handler is passed on to the leader.
   struct Handlers {
     std::optional<NodeHandler> node = {};  // on the node that takes the request; it may pass it on

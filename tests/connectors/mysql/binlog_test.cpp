@@ -7,6 +7,7 @@
 #include <weir/base/mapped.hpp>
 #include <weir/mysql/binary_json.hpp>
 #include <weir/mysql/image_decoder.hpp>
+#include <weir/mysql/json_patch.hpp>
 #include <weir/mysql/logged_statement.hpp>
 #include <weir/mysql/table_syntax.hpp>
 #include <weir/mysql/transaction_buffer.hpp>
@@ -144,6 +145,31 @@ TEST_CASE("binary JSON is printed, and a document that contains itself is reject
   append_binary_json(text, *parse_hex("00010018000b000100020c006102000c0005ffff0c0a000122"));
   CHECK(text == R"({"a": [-1, "\""]})");
   CHECK_THROWS_AS(append_binary_json(text, *parse_hex("0202000a00020000020000")), MalformedEvent);
+}
+
+TEST_CASE("the differences of a JSON value are applied, and mutated ones are applied or rejected") {
+  const auto difference = [](char operation, const std::string& path) {
+    const std::string seven = operation == 2 ? "" : *parse_hex("03050700");
+    return std::string{operation, static_cast<char>(path.size())} + path + seven;
+  };
+  const std::string before = R"({"a": [1, "],", {"b": 2}], "c\"d": {}})";
+  const std::string differences = difference(0, "$.a[last].b") + difference(2, "$.a[0]") + difference(1, "$.a[9]") +
+                                  difference(1, R"($."c\"d".e)") + difference(1, "$.zz");
+  CHECK(patched_json(before, differences) == R"({"a": ["],", {"b": 7}, 7], "zz": 7, "c\"d": {"e": 7}})");
+  const testing::Seeds seeds(testing::effort(5'000, 500'000));
+  std::size_t rejected = 0;
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    INFO("WEIR_SEED=", seed);
+    std::mt19937_64 random(seed);
+    std::string mutated = differences;
+    mutate_bytes(mutated, random);
+    try {
+      patched_json(before, mutated);
+    } catch (const MalformedEvent&) {
+      ++rejected;
+    }
+  }
+  CHECK((seeds.replay || (rejected > 0 && rejected < seeds.count)));
 }
 
 TEST_CASE("sets of GTIDs merge their intervals and keep their tags") {

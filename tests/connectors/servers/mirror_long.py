@@ -46,7 +46,7 @@ class Faults(MirrorTest):
         self.between(source, "mysql")
         bank = Bank(self.source)
         with bank.busy(self.target):
-            self.mirror(self.EVOLVE)
+            self.mirror(self.WHOLE)
             self.catch_up()
             for change in (change for turn in range(4) for change in bank.schema_changes(turn)):
                 self.source.run(change)
@@ -54,7 +54,7 @@ class Faults(MirrorTest):
                 self.wait_for(self.process, lambda reads=reads: len(bank.totals) >= reads, "more reads")
                 if self.chance.random() < 0.6:
                     self.kill(self.process)
-                    self.mirror(self.EVOLVE, "--resume")
+                    self.mirror(self.WHOLE, "--resume")
         self.expect_consistent(bank)
 
     def test_frequent_kills_from_mysql(self):
@@ -152,7 +152,7 @@ class Policies(mirror_test.Policies):
         self.expect_rows("SELECT id FROM p ORDER BY id", "1", "2")
         self.source.run(statement)
         self.expect_rows("SELECT id FROM p", "2")
-        self.assertEqual([rows for table, (_, rows) in self.target.contents().items() if "_old_" in table], [["1", "2"]])
+        self.assertEqual(self.archives(), {"p": ["1"]})
 
     def test_the_source_is_recognized_under_another_address(self):
         self.target = self.source
@@ -206,7 +206,7 @@ class Shapes(MirrorTest):
         self.target.create().run(f"""CREATE ROLE plain LOGIN PASSWORD '{PASSWORD}'; GRANT ALL ON SCHEMA public TO plain; SET ROLE plain;
             CREATE TABLE own (id int PRIMARY KEY, up int REFERENCES own ON DELETE CASCADE)""")
         self.source.run("CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (1)")
-        self.process = self.run_on("'plain'".join(self.statement().rsplit("'weir'", 1)), 1)
+        self.process = self.run_on("'plain'".join(self.statement("'table-errors' = 'fail'").rsplit("'weir'", 1)), 1)
         self.expect_rows("SELECT * FROM a", "1")
         self.target.run("ALTER TABLE own ADD FOREIGN KEY (id) REFERENCES a ON DELETE CASCADE")
         self.source.run("DELETE FROM a")
@@ -295,13 +295,17 @@ class Types(MirrorTest):
             self.source.run("CREATE TYPE mood AS ENUM ('fine')")
         self.source.run(self.source.keyless("t", "n int, " + ", ".join(f"c{i} {type_}" for i, type_ in enumerate(types))))
         self.source.run(f"INSERT INTO t VALUES (1, {', '.join(literals)})")
-        self.mirror()
+        self.mirror_with_admin()
         for n in "12":
             self.source.run(f"UPDATE t SET n = {n}")
             if self.source.is_postgres == self.target.is_postgres:
                 self.expect_equal()
             else:
                 self.expect_rows("SELECT * FROM t", "|".join([n, *printed]))
+        self.assertEqual(self.verify(), {})
+        for change, rows in ("DELETE FROM t", 1), ("UPDATE t SET c1 = 5", 2):
+            self.target.run(change)
+            self.assertEqual(self.verify("--repair"), {"t": (rows, rows)})
 
     def test_mysql_to_mysql(self):
         self.check("mysql", "mysql")
@@ -332,7 +336,7 @@ class Types(MirrorTest):
         self.source.run(
             "CREATE TABLE t (id int PRIMARY KEY, n numeric, r real, d date); INSERT INTO t VALUES (1, 1e-31, 'NaN', 'infinity')"
         )
-        self.mirror()
+        self.mirror("'sink.invalid-values' = 'fail'")
         self.expect_failure("column `n` of `t` has the type decimal(65,30), which cannot store")
         self.mirror("'sink.invalid-values' = 'null'", "--resume")
         self.expect_rows("SELECT * FROM t", "1|NULL|NULL|NULL")

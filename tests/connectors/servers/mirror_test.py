@@ -98,16 +98,14 @@ class Policies(MirrorTest):
         self.mirror()
         self.expect_equal()
         self.source.run("ALTER TABLE a DROP x; UPDATE a SET y = '4'; TRUNCATE b; DROP TABLE c; INSERT INTO b VALUES (2, 0, '')")
-        self.expect_rows("SELECT id FROM b ORDER BY id", "1", "2")
+        self.expect_rows("SELECT id FROM b ORDER BY id", "2")
         self.expect_rows("SELECT * FROM a, c", "1|2|4|1|2|3")
         self.source.run(f"{self.source.retype('a', 'y', 'int')}; CREATE TABLE c (k int PRIMARY KEY); INSERT INTO c VALUES (5)")
         self.expect_rows("SELECT * FROM a, c", "1|4|5")
-        archived = {table[:5]: rows for table, (_, rows) in self.target.contents().items() if "_old_" in table}
-        self.assertEqual(archived, {"a_old": ["1|2|4"], "c_old": ["1|2|3"]})
+        self.assertEqual(self.archives(), {"a": ["1|2|4"], "b": ["1|2|3"], "c": ["1|2|3"]})
 
     def test_a_held_drop_is_approved_without_a_restart(self):
-        self.environment["WEIR_NODE"] = address = free_addresses(1)[0]
-        self.mirror("'schema.change.behavior' = 'exception'", "--admin", address)
+        self.mirror_with_admin("'schema.change.behavior' = 'exception'")
         self.expect_equal()
         self.source.run("ALTER TABLE a ADD z text DEFAULT ('new')")
         self.expect_equal()
@@ -121,7 +119,7 @@ class Policies(MirrorTest):
         self.expect_history("schema change: drop table")
 
     def test_a_table_that_only_has_the_name_is_not_emptied_or_dropped(self):
-        self.mirror(self.EVOLVE)
+        self.mirror(self.EVOLVE + ", 'table-errors' = 'fail'")
         self.expect_equal()
         self.target.run("""ALTER TABLE a RENAME TO moved; CREATE TABLE a (id int PRIMARY KEY, x int, y varchar(9));
                            INSERT INTO a VALUES (7, 7, 'mine'); ALTER TABLE b ADD own int DEFAULT 8""")

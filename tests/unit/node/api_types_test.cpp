@@ -7,6 +7,7 @@
 
 #include <support/json_schema.hpp>
 #include <weir/actors/restore_types.hpp>
+#include <weir/dataflow/mirror_records.hpp>
 #include <weir/node/catalog_support.hpp>
 #include <weir/node/node_status_types.hpp>
 #include <weir/node/openapi.hpp>
@@ -233,7 +234,13 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<RestoreRequest>(api);
   agrees_with_description<RestoreInfo>(api);
   agrees_with_description<RestoredJobInfo>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 90);
+  agrees_with_description<MirrorTableInfo>(api);
+  agrees_with_description<VerifiedTableInfo>(api);
+  agrees_with_description<VerificationInfo>(api);
+  agrees_with_description<MirrorInfo>(api);
+  agrees_with_description<MirrorList>(api);
+  agrees_with_description<MirrorCommand>(api);
+  CHECK(api.description()["components"]["schemas"].size() == 96);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {

@@ -14,9 +14,9 @@ WEIR_JOB(mirror_database) {
 
   if (options.get("from", {.help = "the server of the source", .choices = {"mysql", "postgres"}}) == "mysql") {
     mysql.database = source;
-    pipeline.source("changes", weir::MySqlDatabaseChanges{.server = mysql})
-        .sink("copy", weir::PostgresMirror{
-                          .connection = postgres + " dbname=postgres", .password = password, .database = target, .policy = policy});
+    const weir::PostgresMirror sink{
+        .connection = postgres + " dbname=postgres", .password = password, .database = target, .policy = policy};
+    pipeline.source("changes", weir::MySqlDatabaseChanges{.server = mysql, .mirror = sink.source_options()}).sink("copy", sink);
   } else {
     mysql.database = target;
     pipeline

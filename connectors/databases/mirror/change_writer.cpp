@@ -1,0 +1,91 @@
+#include <weir/connectors/change_writer.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace weir::databases {
+
+void ChangeWriter::add(const StagedChange& change) {
+  if (!change.event) return run_.push_back({change.table, change.row});
+  flush();
+  const DatabaseAction action = change.event->action;
+  const bool removes_rows = action == DatabaseAction::Drop || action == DatabaseAction::CopyBegin || action == DatabaseAction::Suspend ||
+                            (action == DatabaseAction::Truncate && !change.event->is_partial);
+  if (removes_rows && with_letters_.erase(change.table) > 0) {
+    letters_.remove_all(change.table);
+    has_touched_letters_ = true;
+  }
+  try {
+    applier_.apply(*change.event);
+  } catch (const Rejection& rejection) {
+    throw TableFault(change.table, rejection.what());
+  }
+}
+
+void ChangeWriter::flush() {
+  if (!run_.empty()) write(run_);
+  run_.clear();
+}
+
+void ChangeWriter::write(std::span<const Row> rows) {
+  const std::optional<Rejection> rejection = try_to_write(rows);
+  if (rejection && rows.size() == 1) return reject(rows.front(), *rejection);
+  if (rejection) {
+    write(rows.first(rows.size() / 2));
+    return write(rows.subspan(rows.size() / 2));
+  }
+  std::map<SchemaVersion, const SourceTable*> sources;
+  for (const auto& [table, change] : rows) {
+    if (!with_letters_.contains(table)) continue;
+    const SourceTable*& source = sources[table];
+    if (source == nullptr) source = &source_of(table);
+    letters_.resolve(*source, change);
+    has_touched_letters_ = true;
+  }
+  letters_.flush();
+}
+
+std::optional<Rejection> ChangeWriter::try_to_write(std::span<const Row> rows) {
+  target_.database.run("SAVEPOINT weir_rows");
+  try {
+    for (const auto& [table, change] : rows) applier_.apply(table, change);
+    applier_.flush();
+  } catch (const Rejection& rejection) {
+    applier_.discard();
+    target_.database.run("ROLLBACK TO SAVEPOINT weir_rows; RELEASE SAVEPOINT weir_rows");
+    return rejection;
+  }
+  target_.database.run("RELEASE SAVEPOINT weir_rows");
+  return std::nullopt;
+}
+
+/// A rejected update leaves the old row, unless that has another key or no key. The two halves of such an update are tried separately.
+void ChangeWriter::reject(const Row& row, const Rejection& rejection) {
+  if (rejection.subject == Rejection::Of::Table) throw TableFault(row.table, rejection.what());
+  if (target_.policy.invalid_values == InvalidValues::Fail) throw PermanentFailure(rejection.what());
+  const SourceTable& source = source_of(row.table);
+  const RowChange& change = row.change;
+  if (!change.before.empty() && !change.after.empty()) {
+    const std::vector<PackedValue> before = unpack(change.before);
+    const std::vector<PackedValue> after = unpack(change.after);
+    const auto has_changed = [&](std::uint32_t column) { return before.at(column) != after.at(column); };
+    const std::vector<std::uint32_t>& key = source.definition.key;
+    if (key.empty() || std::ranges::any_of(key, has_changed)) {
+      write(std::array{Row{row.table, {DatabaseAction::Delete, true, change.before, {}}}});
+      if (std::ranges::none_of(after, &PackedValue::is_absent))
+        return write(std::array{Row{row.table, {DatabaseAction::Update, true, {}, change.after}}});
+    }
+  }
+  has_touched_letters_ = true;
+  if (change.after.empty() && rejection.subject == Rejection::Of::Value) {  // the row has never reached the target
+    if (with_letters_.contains(row.table)) letters_.resolve(source, change);
+    return letters_.flush();
+  }
+  letters_.add(source, change, rejection.what());
+  with_letters_.insert(row.table);
+  rejections_.try_emplace(row.table, rejection.what());
+}
+
+const SourceTable& ChangeWriter::source_of(SchemaVersion table) { return target_.catalog.tables_of(table).at(0)->source; }
+
+}  // namespace weir::databases

@@ -1,0 +1,175 @@
+#include <weir/connectors/table_placement.hpp>
+
+#include <algorithm>
+#include <chrono>
+
+#include <weir/connectors/table_replacement.hpp>
+
+namespace weir::databases {
+namespace {
+
+bool is_finished(const TargetTable& table) { return table.status == TargetTable::Status::Live && !table.is_incomplete; }
+
+/// Runs a step that reads or writes the tables of one source table.
+void attribute_faults(SchemaVersion source, const std::function<void()>& step) try { step(); } catch (const Rejection& rejection) {
+  throw TableFault(source, rejection.what());
+}
+
+}  // namespace
+
+TargetTable* find_recent_holder(TargetCatalog& catalog, const TargetName& name, SchemaVersion now) {
+  constexpr auto kLongestSwap = static_cast<SchemaVersion>(std::chrono::nanoseconds(std::chrono::minutes(10)).count());
+  for (auto& [id, table] : catalog.tables) {
+    if (table.former_name == name && table.stored_as == table.name() && now < table.renamed_at + kLongestSwap) return &table;
+  }
+  return nullptr;
+}
+
+std::vector<TableStatement> TablePlacement::place() {
+  auto& tables = target_.catalog.tables;
+  for (const auto& [id, table] : tables) original_names_[id] = table.stored_as;
+  std::vector<Claim> claims;
+  for (auto& [id, table] : tables) {
+    if (!is_finished(table) || table.stored_as == table.name() || !may_move(table)) continue;
+    if (const TargetTable* holder = stored_as(table.name()); holder == nullptr || may_move(*holder)) claims.push_back(claim_name(table));
+  }
+  for (Claim& claim : claims) attribute_faults(claim.table->source.id, [&] { vacate(claim); });
+  for (Claim& claim : claims) attribute_faults(claim.table->source.id, [&] { fill(claim); });
+  for (auto& [id, table] : tables) {
+    if (!removed_.contains(id) && may_move(table)) attribute_faults(table.source.id, [&, &table = table] { tidy(table); });
+  }
+  for (const SchemaVersion id : removed_) tables.erase(id);
+  return ddl_.take();
+}
+
+/// A table stays under a name that an incomplete copy will need, so that its readers find it meanwhile.
+bool TablePlacement::may_move(const TargetTable& table) const {
+  if (held_.contains(table.source.id)) return false;
+  if (table.stored_as == table.name() && table.status == TargetTable::Status::Live) return true;
+  return std::ranges::none_of(target_.catalog.tables, [&](const auto& entry) {
+    const TargetTable& other = entry.second;
+    const bool waits = other.is_incomplete || held_.contains(other.source.id);
+    return other.status == TargetTable::Status::Live && waits && other.name() == table.stored_as;
+  });
+}
+
+TablePlacement::Claim TablePlacement::claim_name(TargetTable& table) {
+  ddl_.belong_to(table.source.id);
+  if (TargetTable* holder = stored_as(table.name())) return {&table, holder};
+  TargetTable* holder = target_.catalog.outdated_table_of(table.source.id);
+  if (holder == nullptr) holder = find_recent_holder(target_.catalog, table.name(), table.version);
+  if (holder == nullptr || !may_move(*holder)) return {&table};
+  ddl_.rename(*holder, table.name());
+  return {&table, holder};
+}
+
+void TablePlacement::vacate(Claim& claim) {
+  if (claim.holder == nullptr) return;
+  TargetTable& holder = *claim.holder;
+  ddl_.belong_to(claim.table->source.id);
+  const bool is_still_needed = holder.name() != claim.table->name() && holder.status != TargetTable::Status::Dropped;
+  if (!keeps_identity(holder)) {
+    const bool is_worthless = !is_still_needed && !loses_data(target_, holder, *claim.table);
+    if (is_still_needed) ddl_.rename(holder, holder.hidden_name());
+    else if (is_worthless) drop(holder);
+    else archive(holder);
+    return;
+  }
+  claim.vacated = holder;
+  claim.has_moved_rows = is_still_needed;
+  if (!is_still_needed) {
+    holder.stored_as = {};
+    removed_.insert(holder.id);
+    return;
+  }
+  holder.stored_as = holder.hidden_name();
+  holder.identity.clear();
+  original_names_.erase(holder.id);
+  ddl_.create(holder.stored_as, holder.definition);
+  ddl_.add(copy_statement(dialect_, *claim.vacated, holder.stored_as));
+  ddl_.create_indexes(holder, holder.source.definition, nullptr);
+}
+
+void TablePlacement::fill(Claim& claim) {
+  TargetTable& table = *claim.table;
+  ddl_.belong_to(table.source.id);
+  if (!claim.vacated) return ddl_.rename(table, table.name());
+  const TargetName original = claim.has_moved_rows ? claim.vacated->stored_as : original_names_.at(claim.vacated->id);
+  const auto supplier = original_names_.find(table.id);
+  TargetTable filled = table;
+  const Replacement replacement = replace_rows(target_, {*claim.vacated, original, claim.has_moved_rows}, table);
+  if (replacement.archive) {
+    warnings_.push_back("the table " + dialect_.quoted(table.name()) + " is replaced; the rows that it has lost are kept in " +
+                        dialect_.quoted(*replacement.archive));
+  }
+  const bool has_not_moved =
+      original == table.name() && supplier != original_names_.end() && supplier->second == filled.stored_as && !claim.has_moved_rows;
+  for (const TableStatement& statement : replacement.statements) {
+    if (has_not_moved && !replacement.has_ddl) target_.database.run(statement.text);
+    else ddl_.add(statement.text);
+  }
+  // Views on the table that supplied the rows would keep it from being dropped.
+  const bool is_needed =
+      !filled.is_hidden() && supplier != original_names_.end() && target_.database.additions_to(supplier->second) == Additions::Dependents;
+  ddl_.add((is_needed ? "DELETE FROM " : "DROP TABLE IF EXISTS ") + dialect_.quoted(filled.stored_as));
+}
+
+/// For a table that is not live, or that has lost its name to another.
+void TablePlacement::tidy(TargetTable& table) {
+  using enum TargetTable::Status;
+  ddl_.belong_to(table.source.id);
+  if (table.status == Archived && table.has_ended) {
+    ddl_.rename(table, table.name());
+    removed_.insert(table.id);
+  }
+  if (table.status == Dropped) return drop(table);
+  if (table.status != Kept && table.status != Outdated) return;
+  const TargetTable* const holder = stored_as(table.name());
+  if (holder == nullptr) ddl_.rename(table, table.name());
+  else if (holder == &table) return;
+  else if (table.status == Kept || loses_data(target_, table, *holder)) archive(table);
+  else drop(table);
+}
+
+void TablePlacement::archive(TargetTable& table) {
+  const TargetName name{table.definition.schema, hashed_name(table.definition.name + "_old", std::to_string(table.id))};
+  warnings_.push_back("the table " + dialect_.quoted(table.name()) + " is replaced; its data is kept in " + dialect_.quoted(name));
+  ddl_.rename(table, name);
+  removed_.insert(table.id);
+}
+
+/// The columns of others are never dropped. A table that has views stays, without rows, for the next table of its name.
+void TablePlacement::drop(TargetTable& table) {
+  const auto original = original_names_.find(table.id);
+  if (!table.stored_as.name.empty() && !table.is_hidden() && original != original_names_.end()) {
+    if (target_.database.additions_to(original->second) == Additions::Dependents) {
+      warnings_.push_back("the table " + dialect_.quoted(table.stored_as) + " is emptied instead of dropped, because views depend on it");
+      ddl_.add("DELETE FROM " + dialect_.quoted(table.stored_as));
+      table.definition.schema = table.stored_as.schema;
+      table.definition.name = table.stored_as.name;
+      table.status = TargetTable::Status::Kept;
+      table.has_ended = true;
+      return;
+    }
+    if (target_.database.describe(original->second).types.size() > table.definition.columns.size()) return archive(table);
+  }
+  if (!table.stored_as.name.empty()) ddl_.add("DROP TABLE IF EXISTS " + dialect_.quoted(std::exchange(table.stored_as, {})));
+  removed_.insert(table.id);
+}
+
+bool TablePlacement::keeps_identity(const TargetTable& table) {
+  constexpr const char* kSmallTableRows = "100000";  // which a server copies within about a second
+  const TargetName& name = original_names_.at(table.id);
+  return target_.database.additions_to(name) != Additions::None ||
+         target_.database.describe(name).types.size() > table.definition.columns.size() ||
+         target_.database.run("SELECT 1 FROM " + dialect_.quoted(name) + " LIMIT 1 OFFSET " + kSmallTableRows).empty();
+}
+
+TargetTable* TablePlacement::stored_as(const TargetName& name) {
+  for (auto& [id, table] : target_.catalog.tables) {
+    if (table.stored_as == name) return &table;
+  }
+  return nullptr;
+}
+
+}  // namespace weir::databases

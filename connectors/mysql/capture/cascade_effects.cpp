@@ -1,0 +1,66 @@
+#include <weir/mysql/cascade_effects.hpp>
+
+#include <algorithm>
+
+#include <weir/encoding/ascii.hpp>
+
+namespace weir::mysql::cdc {
+namespace {
+
+std::optional<databases::Suspicion> suspicion_of(const TableSchema& schema) {
+  using databases::ReferentialAction;
+  const auto is_text = [&](const std::string& name) { return schema.find(name) && schema.columns[*schema.find(name)].is_text(); };
+  std::optional<databases::Suspicion> suspicion;
+  for (const ForeignKey& key : schema.foreign_keys) {
+    const bool updates = key.on_delete == ReferentialAction::SetNull || key.on_update != ReferentialAction::None;
+    if (updates && std::ranges::any_of(schema.columns, &Column::is_generated)) return databases::Suspicion::AnyRow;
+    if (key.cascades() && std::ranges::any_of(key.columns, is_text)) suspicion = databases::Suspicion::Orphans;
+  }
+  return suspicion;
+}
+
+}  // namespace
+
+bool may_cascade(const std::set<std::string>& columns, const RowShape& shape, std::string_view before, std::string_view after) {
+  return after.empty() || std::ranges::any_of(shape.columns, [&](const Column& column) {
+           return databases::take_value(before) != databases::take_value(after) && columns.contains(ascii::lowercase(column.name));
+         });
+}
+
+void CascadeEffects::find_effects() {
+  if (std::exchange(version_, session_.version) == session_.version) return;
+  effects_.clear();
+  for (const auto& [key, table] : session_.state.tables) {
+    if (table.scans.empty() || table.schema.foreign_keys.empty()) continue;
+    const std::optional<databases::Suspicion> suspicion = session_.options.mirror ? suspicion_of(table.schema) : std::nullopt;
+    if (session_.options.mirror && !suspicion) continue;
+    for (auto& [parent, columns] : session_.ancestors(table)) effects_.emplace(parent, Effect{table.name, std::move(columns), suspicion});
+  }
+}
+
+bool CascadeEffects::has_effects(const TableName& parent) {
+  find_effects();
+  return effects_.contains(parent);
+}
+
+void CascadeEffects::on_change(const TableName& parent, const RowShape* shape, std::string_view before, std::string_view after) {
+  for (auto [entry, end] = effects_.equal_range(parent); entry != end; ++entry) {
+    const auto& [child, columns, suspicion] = entry->second;
+    if (shape != nullptr && !may_cascade(columns, *shape, before, after)) continue;
+    const auto is_intact = [](const auto& scan) { return scan.second.has_rows() && !scan.second.has_stale_rows; };
+    if (suspicion) {
+      session_.capture.mailbox->suspect(databases::table_id({}, child.table), *suspicion);
+    } else if (std::ranges::any_of(session_.find(child)->scans, is_intact)) {
+      for (auto& [scan, progress] : session_.edit(child).scans) progress.has_stale_rows = progress.has_stale_rows || progress.has_rows();
+    }
+  }
+}
+
+void CascadeEffects::suspect_all() {
+  find_effects();
+  for (const auto& [parent, effect] : effects_) {
+    if (effect.suspicion) session_.capture.mailbox->suspect(databases::table_id({}, effect.child.table), *effect.suspicion);
+  }
+}
+
+}  // namespace weir::mysql::cdc

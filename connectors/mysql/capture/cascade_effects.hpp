@@ -1,0 +1,37 @@
+// The log lacks the rows that a cascading foreign key changes. A mirror's target repeats the cascade, but not exactly if it compares strings
+// by another collation, or has virtual columns; the mirror then verifies the table. Any other scan keeps stale rows, and says so.
+#pragma once
+
+#include <weir/mysql/capture_session.hpp>
+
+namespace weir::mysql::cdc {
+
+/// Whether a change of a parent's row cascades. `columns` are as in Ancestors; `after` is empty if the row was deleted.
+bool may_cascade(const std::set<std::string>& columns, const RowShape& shape, std::string_view before, std::string_view after);
+
+class CascadeEffects {
+ public:
+  explicit CascadeEffects(CaptureSession& session) : session_(session) {}
+
+  /// Whether the changes of a table may have such effects.
+  bool has_effects(const TableName& parent);
+  /// For such a table. `shape` is null for a deletion whose row is not decoded.
+  void on_change(const TableName& parent, const RowShape* shape, std::string_view before, std::string_view after);
+  /// The requests for verifications do not outlast the task, so a mirror repeats them when it connects.
+  void suspect_all();
+
+ private:
+  struct Effect {
+    TableName child;
+    std::set<std::string> columns;
+    std::optional<databases::Suspicion> suspicion;  // for a mirror
+  };
+
+  void find_effects();
+
+  CaptureSession& session_;
+  std::uint64_t version_ = 0;
+  std::multimap<TableName, Effect> effects_;  // by parent
+};
+
+}  // namespace weir::mysql::cdc

@@ -1,0 +1,93 @@
+#include <weir/postgres/database_tables.hpp>
+
+#include <algorithm>
+
+namespace weir::postgres {
+
+std::string table_name_of(const CaptureProgress& table) {
+  return table.definition.empty() ? table.name : databases::unpack_definition(table.definition).id();
+}
+
+std::map<std::uint32_t, std::string> DatabaseTables::definitions() const {
+  std::map<std::uint32_t, std::string> packed;
+  for (std::size_t index = kFirstTable; index < progress().size(); ++index) packed[progress()[index].table] = progress()[index].definition;
+  return packed;
+}
+
+void DatabaseTables::follow(const Connect& server, const CatalogState& state, const std::map<std::uint32_t, std::string>& before) {
+  std::set<std::uint32_t> redefined;
+  std::set<std::uint32_t> running;  // the tables that need nothing but their schema changes
+  for (const CaptureProgress& table : progress()) {
+    if (const auto old = before.find(table.table); !table.definition.empty() && (old == before.end() || old->second != table.definition))
+      redefined.insert(table.table);
+  }
+  schema_.follow_catalog(server, state.tables, redefined);
+  for (const CaptureProgress& table : progress()) {
+    if (table.begun() && !state.faults.contains(table.table)) running.insert(table.table);
+  }
+  for (const auto& [number, table] : state.tables) {
+    if (running.contains(number)) continue;
+    const std::size_t index = admit(state, *table);
+    const auto refused = refused_until_.find(number);
+    const bool is_refused = refused != refused_until_.end() && std::chrono::steady_clock::now() < refused->second;
+    if (table->is_ready() && !state.faults.contains(number) && !progress()[index].is_skipped && !is_refused && !redefined.contains(number))
+      begin_copy(index, *table, progress().front().place.lsn);
+  }
+}
+
+std::size_t DatabaseTables::admit(const CatalogState& state, const SourceTable& table) {
+  const std::uint32_t number = table.shape.number;
+  const std::string name = table.definition.id();
+  const auto index = static_cast<std::size_t>(std::ranges::find(progress(), number, &CaptureProgress::table) - progress().begin());
+  if (index == progress().size()) {
+    auto added = std::make_shared<CaptureProgress>();
+    added->table = number;
+    added->name = name;
+    added->is_empty = true;
+    hand_on_({{index, CaptureStep::Added{std::move(added)}}});
+  }
+  const CaptureProgress& known = progress()[index];
+  const auto fault = state.faults.find(number);
+  if (known.is_skipped) {
+    if (known.name != name) suspend(index, {name, {}, true});
+  } else if (fault != state.faults.end() && (known.fault != fault->second || known.name != name)) {
+    suspend(index, {name, fault->second});
+  }
+  return index;
+}
+
+void DatabaseTables::begin_copy(std::size_t index, const SourceTable& table, Lsn position) {
+  for (const ColumnShape& column : table.shape.columns) {
+    if (column.published) continue;
+    hand_on_({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution,
+                                          "column '" + column.name + "' of '" + table.name() +
+                                              "' is left out, because it is generated or the publication lacks it"}}});
+  }
+  schema_.define(index, table.definition);
+  hand_on_({{index, CaptureStep::Checked{std::make_shared<const TableShape>(table.shape)}}});
+  hand_on_(
+      {.step = {index, CaptureStep::RangeBegins{position}}, .change = DatabaseChange{DatabaseAction::CopyBegin, table.definition.id()}});
+}
+
+void DatabaseTables::refuse(std::size_t index, const std::string& why) {
+  constexpr std::chrono::minutes kRefusedFor{5};
+  refused_until_[progress()[index].table] = std::chrono::steady_clock::now() + kRefusedFor;
+  suspend(index, {table_name_of(progress()[index]), why});
+}
+
+void DatabaseTables::suspend(const std::string& table, CaptureStep::Suspended step) {
+  const auto found = std::ranges::find(progress().begin() + kFirstTable, progress().end(), table, table_name_of);
+  if (found == progress().end()) return;
+  refused_until_.erase(found->table);
+  suspend(static_cast<std::size_t>(found - progress().begin()), std::move(step));
+}
+
+void DatabaseTables::suspend(std::size_t index, CaptureStep::Suspended step) {
+  const std::string warning = step.fault.empty() ? "" : "table '" + step.name + "' is held, and the others continue: " + step.fault;
+  const DatabaseChange suspension{DatabaseAction::Suspend, table_name_of(progress()[index])};
+  const bool is_known = !progress()[index].definition.empty();
+  hand_on_({.step = {index, std::move(step)}, .change = is_known ? std::optional(suspension) : std::nullopt});
+  if (!warning.empty()) hand_on_({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, warning}}});
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,45 @@
+// Decides which tables of a database are captured: it adds the new ones, begins their copies, and suspends those that have a fault or are
+// skipped. It lives as long as a connection. For the thread of a feed.
+#pragma once
+
+#include <weir/postgres/database_publication.hpp>
+#include <weir/postgres/schema_changes.hpp>
+
+namespace weir::postgres {
+
+/// TableDefinition::id()
+std::string table_name_of(const CaptureProgress& table);
+
+class DatabaseTables {
+ public:
+  using HandOn = std::function<void(Captured)>;
+
+  DatabaseTables(const CaptureSession& session, const HandOn& hand_on) : session_(session), hand_on_(hand_on), schema_(session, hand_on) {}
+
+  SchemaChanges& schema() { return schema_; }
+  /// The definitions that were emitted, by OID.
+  std::map<std::uint32_t, std::string> definitions() const;
+  /// The log must have been read up to that state. `before` are the definitions when it was read.
+  void follow(const Connect& server, const CatalogState& state, const std::map<std::uint32_t, std::string>& before);
+  /// Returns the table's index, after adding it if necessary. A table that has a fault is suspended.
+  std::size_t admit(const CatalogState& state, const SourceTable& table);
+  void begin_copy(std::size_t index, const SourceTable& table, Lsn position);
+
+  /// Suspends a table whose copy the server has refused. It is tried again some minutes later.
+  void refuse(std::size_t index, const std::string& why);
+  /// These do nothing for an unknown table.
+  void copy_again(const std::string& table) { suspend(table, {table}); }
+  void skip(const std::string& table) { suspend(table, {table, {}, true}); }
+
+ private:
+  const SlotProgress& progress() const { return session_.progress(); }
+  void suspend(const std::string& table, CaptureStep::Suspended step);
+  void suspend(std::size_t index, CaptureStep::Suspended step);
+
+  const CaptureSession& session_;
+  const HandOn hand_on_;
+  SchemaChanges schema_;
+  std::map<std::uint32_t, std::chrono::steady_clock::time_point> refused_until_;
+};
+
+}  // namespace weir::postgres

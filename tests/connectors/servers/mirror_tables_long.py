@@ -1,0 +1,241 @@
+#!/usr/bin/env python3
+"""The states of a mirror's tables in all directions, changes that the log does not show, many tables, and random changes."""
+
+import os
+import unittest
+
+import mirror_tables_test
+from harness import printed_by
+from mirrors import MirrorTest, Session
+
+
+class MySqlToMySql(mirror_tables_test.Tables):
+    direction = ("mysql", "mysql")
+
+
+class PostgresToMySql(mirror_tables_test.Tables):
+    direction = ("postgres", "mysql")
+
+
+class PostgresToPostgres(mirror_tables_test.Tables):
+    direction = ("postgres", "postgres")
+
+
+def all_tables(source):
+    """A table can become unlogged only if no publication lists it by name."""
+    if not source.is_postgres:
+        return "ALL TABLES"
+    source.run("CREATE PUBLICATION everything FOR ALL TABLES WITH (publish_via_partition_root)")
+    return "ALL TABLES /*+ OPTIONS('debezium.publication.name' = 'everything') */"
+
+
+class UnloggedChanges(MirrorTest):
+    def follow(self, source, before, *changes):
+        self.between(source, "postgres")
+        self.source.run(before)
+        self.mirror_with_admin(self.EVOLVE, tables=all_tables(self.source))
+        self.expect_equal()
+        for change in changes:
+            self.source.run(change)
+            self.expect_equal()
+        self.assertEqual(self.verify(), {})
+
+    def test_a_cascade_follows_the_engine_the_collation_and_the_case_of_names(self):
+        self.follow(
+            "mysql",
+            """CREATE TABLE users (ID varchar(9) PRIMARY KEY); INSERT INTO users VALUES ('a'), ('b'), ('c');
+            CREATE TABLE posts (id int PRIMARY KEY, owner varchar(9), FOREIGN KEY (owner) REFERENCES users (id) ON DELETE CASCADE);
+            CREATE TABLE notes (id int PRIMARY KEY, owner varchar(9)) ENGINE = MyISAM;
+            INSERT INTO posts VALUES (1, 'a'), (2, 'B'), (3, 'c'); INSERT INTO notes SELECT * FROM posts""",
+            "ALTER TABLE notes ADD FOREIGN KEY (owner) REFERENCES users (id) ON DELETE CASCADE; DELETE FROM users WHERE id = 'a'",
+            "DELETE FROM users WHERE id = 'b'",
+        )
+
+    def test_auto_increment_renumbers_a_zero(self):
+        self.follow(
+            "mysql", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (0), (5)", "ALTER TABLE t MODIFY id int AUTO_INCREMENT"
+        )
+
+    def test_partial_updates_of_json(self):
+        functions = [
+            """JSON_SET(j, '$.a[1]', 'x', '$."b c"', 1)""",
+            "JSON_REMOVE(j, '$.a[0]', '$.long')",
+            """JSON_REPLACE(j, '$.d.e', CAST('{"f": [true]}' AS JSON))""",
+            "JSON_SET(j, '$.a[9]', 2, '$.aa', NULL)",
+        ]
+        self.follow(
+            "8.4",
+            """CREATE TABLE t (id int PRIMARY KEY, n int, j json); SET binlog_row_value_options = PARTIAL_JSON;
+            INSERT INTO t VALUES (1, 0, JSON_OBJECT('a', JSON_ARRAY('one', 'two'), 'b c', 0, 'd', JSON_OBJECT('e', REPEAT('e', 99)),
+                'long', 1, 'pad', REPEAT('x', 999))), (2, 0, NULL)""",
+            "UPDATE t SET n = 1",
+            *(f"UPDATE t SET j = {function}" for function in functions),
+        )
+
+    def test_a_load_while_a_table_is_unlogged(self):
+        self.follow(
+            "postgres",
+            "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (0)",
+            "BEGIN; ALTER TABLE t SET UNLOGGED; INSERT INTO t SELECT generate_series(1, 99); ALTER TABLE t SET LOGGED; COMMIT",
+        )
+
+    def test_changes_of_enums_and_composite_types(self):
+        self.follow(
+            "postgres",
+            """CREATE TYPE plan AS ENUM ('basic'); CREATE TYPE place AS (street text, n int);
+            CREATE TABLE t (id int PRIMARY KEY, p plan, a place); INSERT INTO t VALUES (1, 'basic', ('mill', 7))""",
+            "BEGIN; ALTER TYPE plan RENAME VALUE 'basic' TO 'legacy'; ALTER TYPE plan ADD VALUE 'basic'; COMMIT",
+            "ALTER TYPE place DROP ATTRIBUTE street",
+        )
+
+    def test_a_partition_without_the_identity_of_its_table_keeps_large_values(self):
+        self.follow(
+            "postgres",
+            """CREATE TABLE t (id int PRIMARY KEY, large text) PARTITION BY RANGE (id); ALTER TABLE t REPLICA IDENTITY FULL;
+            CREATE SCHEMA parts; CREATE TABLE parts.p PARTITION OF t DEFAULT;
+            INSERT INTO t SELECT 1, string_agg(md5(i::text), '') FROM generate_series(1, 300) i""",
+            "UPDATE t SET id = 2",
+        )
+
+    def test_a_schedule_repairs_what_was_written_without_the_log(self):
+        self.between("mysql", "postgres")
+        self.source.run("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1), (2, 2)")
+        self.mirror("'verify.interval' = '1 s', 'verify.repair' = 'true'")
+        self.expect_equal()
+        self.source.run("SET sql_log_bin = 0; UPDATE t SET id = 3 WHERE id = 2")
+        self.expect_equal()
+
+    def test_a_zero_byte_in_a_key_is_a_dead_letter(self):
+        self.between("mysql", "postgres")
+        self.source.run(r"CREATE TABLE t (k varchar(9) PRIMARY KEY); INSERT INTO t VALUES ('a'), ('b\0c')")
+        self.mirror_with_admin()
+        self.expect_rows("TABLE t", "a")
+        self.assertEqual(self.verify("--repair"), {"t": (1, 0)})
+        self.source.run("UPDATE t SET k = 'bc' WHERE k <> 'a'")
+        self.expect_equal()
+        self.assertEqual(self.target.run("TABLE weir_mirror_dead_letters"), [])
+
+
+class Scale(MirrorTest):
+    def many_tables(self, source):
+        self.between(source, "postgres")
+        count = int(os.environ.get("WEIR_TABLES", "4000"))
+        for number in range(count):
+            self.source.run(f"CREATE TABLE t{number} (id int PRIMARY KEY, note text); INSERT INTO t{number} VALUES ({number}, 'a')")
+        self.mirror_with_admin()
+        self.expect_rows("SELECT count(*) FROM pg_tables WHERE tablename ~ '^t[0-9]+$'", str(count))
+        self.assertIn("max_locks_per_transaction", printed_by(self.process))
+        for number in range(count):
+            self.source.run(f"UPDATE t{number} SET note = 'b'")
+        self.expect_equal()
+
+    def test_4000_tables_of_mysql(self):
+        self.many_tables("mysql")
+
+    def test_4000_tables_of_postgres(self):
+        self.many_tables("postgres")
+
+    def test_ten_differences_in_five_million_rows(self):
+        self.between("postgres", "postgres")
+        rows = int(os.environ.get("WEIR_ROWS", "5000000"))
+        self.source.run(f"""CREATE TABLE t (id int PRIMARY KEY, n int, note text);
+            INSERT INTO t SELECT i, 0, md5(i::text) FROM generate_series(1, {rows}) i""")
+        self.mirror_with_admin()
+        self.expect_rows("SELECT id FROM t WHERE id = 1", "1")
+        planted = self.chance.sample(range(1, rows, 2), 10)
+        self.target.run(f"UPDATE t SET note = '' WHERE id IN {tuple(planted[:5])}; DELETE FROM t WHERE id IN {tuple(planted[5:])}")
+        writer = Session("postgres", self.source.name)
+        self.ask("verify", "--repair", "--rate", "1000000", "--detach")
+        writes = 0
+        while (verification := self.ask("mirror")["mirrors"][0]["verification"])["status"] == "running":
+            for _ in range(100):
+                writer.run(f"UPDATE t SET n = n + 1 WHERE id = {self.chance.randrange(2, rows, 2)}")
+            writes += 100
+        (finding,) = verification["findings"]
+        self.assertEqual((finding["differing_rows"], finding["repaired_rows"]), (10, 10))
+        self.assertEqual(sorted(finding["keys"]), sorted(f'["{key}"]' for key in planted))
+        size = int(self.source.run("SELECT pg_relation_size('t')")[0])
+        took = verification["ended_ms"] - verification["started_ms"]
+        print(f"{verification['transferred_bytes']} of {size} bytes, beside {writes} writes, in {took} ms")
+        self.assertLess(verification["transferred_bytes"], size / 100)
+        checksum = "SELECT count(*), sum(hashtext(t::text)) FROM t"
+        self.expect_rows(checksum, *self.source.run(checksum))
+
+
+class RandomChanges(MirrorTest):
+    """Each table has a view in the target. The job is killed and commanded between the changes, without time to catch up."""
+
+    TABLES = ("a", "b", "c")
+
+    def change(self, table, step):
+        source, chance = self.source, self.chance
+        columns = [column for column in source.columns()[table] if column not in ("id", "n")]
+        swap = f"RENAME TABLE {table} TO gone, fresh TO {table}"
+        unlogged = f"SET sql_log_bin = 0; UPDATE {table} SET n = {step}; SET sql_log_bin = 1"
+        if source.is_postgres:
+            swap = f"BEGIN; ALTER TABLE {table} RENAME TO gone; ALTER TABLE fresh RENAME TO {table}; COMMIT"
+            unlogged = f"BEGIN; ALTER TABLE {table} SET UNLOGGED; UPDATE {table} SET n = {step}; ALTER TABLE {table} SET LOGGED; COMMIT"
+        create = f"(id int PRIMARY KEY, n int, c{step} int)"
+        choices = [
+            f"ALTER TABLE {table} ADD c{step} int DEFAULT {step}",
+            source.retype(table, "n", chance.choice(["int", "bigint", "decimal(12, 0)", "varchar(12)"])),
+            f"TRUNCATE {table}",
+            f"DROP TABLE {table}; CREATE TABLE {table} {create}",
+            f"CREATE TABLE fresh {create}; INSERT INTO fresh SELECT id, {step}, 0 FROM {table}; {swap}; DROP TABLE gone",
+            unlogged,
+        ]
+        if columns:
+            column = chance.choice(columns)
+            choices += [f"ALTER TABLE {table} DROP {column}", f"ALTER TABLE {table} RENAME COLUMN {column} TO c{step}"]
+        return chance.choice(choices)
+
+    def check(self, source, target, options):
+        self.between(source, target)
+        for table in self.TABLES:
+            self.source.run(f"CREATE TABLE {table} (id int PRIMARY KEY, n int); INSERT INTO {table} VALUES (0, 0)")
+        self.source.run("CREATE TABLE pairs (name varchar(10), id int, n int, PRIMARY KEY (name, id))")
+        selection = all_tables(self.source)
+        self.mirror_with_admin(options, tables=selection)
+        self.expect_equal()
+        for table in self.TABLES:
+            self.target.run(f"CREATE VIEW view_{table} AS SELECT id, n FROM {table}")
+        for step in range(1, 61):
+            table = self.chance.choice(self.TABLES)
+            statement = f"{self.change(table, step)}; INSERT INTO {table} (id, n) VALUES ({step}, {step})"
+            event = self.chance.choice(["", "", "", "catch up", "catch up", "catch up", "kill", "copy", "pause", "resume"])
+            print(statement, "--", event, flush=True)
+            self.source.run(statement)
+            if event == "catch up":
+                self.catch_up()
+            elif event == "kill":
+                self.kill(self.process)
+                self.mirror_with_admin(options, "--resume", tables=selection)
+            elif event:
+                self.ask("mirror", event, table)
+        self.catch_up()
+        self.ask("mirror", "resume", *self.tables())
+        self.expect(lambda: [table for table in self.tables().values() if table["state"] != "following"], [])
+        if not self.source.is_postgres:  # only a verification finds the changes without the log
+            self.verify("--repair")
+        for table in self.TABLES:
+            self.expect_rows(f"SELECT * FROM view_{table} ORDER BY id", *self.source.run(f"SELECT id, n FROM {table} ORDER BY id"))
+        self.assertEqual(self.verify(), {})
+
+    def test_mysql_to_postgres(self):
+        self.check("mysql", "postgres", self.EVOLVE)
+
+    def test_mysql_to_postgres_leniently(self):
+        self.check("mysql", "postgres", "")
+
+    def test_mysql_to_mysql(self):
+        self.check("mysql", "mysql", self.EVOLVE)
+
+    def test_postgres_to_postgres(self):
+        self.check("postgres", "postgres", self.EVOLVE)
+
+    def test_postgres_to_mysql_leniently(self):
+        self.check("postgres", "mysql", "")
+
+
+if __name__ == "__main__":
+    unittest.main()
