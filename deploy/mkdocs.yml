@@ -78,6 +78,7 @@ nav:
           - Python functions: sql/python-functions.md
           - C++ functions: sql/cpp-functions.md
           - The cluster's catalog: sql/cluster-catalog.md
+          - Stored materialized views: sql/stored-views.md
       - Serving results:
           - Materialized views: sql/materialized-views.md
           - SUBSCRIBE: sql/subscribe.md

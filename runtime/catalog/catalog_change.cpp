@@ -1,6 +1,7 @@
 #include <weir/shell/catalog_change.hpp>
 
 #include <algorithm>
+#include <span>
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/sql_states.hpp>
@@ -40,15 +41,17 @@ std::vector<CatalogObject> dependents_first(std::vector<CatalogObject> objects, 
       for (const CatalogObject& object : links.at(user->key())->uses) used.insert(object.key());
     }
     const auto rest = std::partition(next, objects.end(), [&](const CatalogObject& object) { return !used.contains(object.key()); });
+    std::ranges::stable_sort(next, rest, std::greater(), &CatalogObject::job);
     next = std::max(rest, next + 1);
   }
   return objects;
 }
 
 std::vector<JobId> jobs_of_objects(const std::vector<CatalogObject>& objects) {
-  std::vector<JobId> jobs = mapped(objects, &CatalogObject::job);
-  std::erase(jobs, 0);
-  return jobs;
+  std::set<JobId> jobs;
+  for (const CatalogObject& object : objects) jobs.insert(object.job);
+  jobs.erase(0);
+  return {jobs.begin(), jobs.end()};
 }
 
 /// Whether a concurrent statement may have caused the failure, so that another attempt would see its effect.
@@ -63,23 +66,35 @@ CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::s
   const bool is_function = command.kind == CatalogObject::Kind::Function;
   session_.principal.require(is_function ? AccessRole::Admin : AccessRole::Developer, command.tag()).or_throw();
   std::string tag = command.tag();
-  for (int attempt = 1;; ++attempt) {
+  attempt(command, [&] {
+    if (command.verb == CatalogCommand::Verb::Insert)
+      tag += " 0 " + std::to_string(jobs_.insert(statement, {.name = command.names[0], .owner = own_name()}));
+    else if (command.verb == CatalogCommand::Verb::Drop) drop(command);
+    else define(command, statement);
+  });
+  if (command.verb < CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
+  return {tag, {.notices = std::move(jobs_.notices())}};
+}
+
+CatalogAnswer CatalogChange::commit_pending() && {
+  const ViewEdits& edits = *session_.pending;
+  attempt({CatalogCommand::Verb::Alter, CatalogObject::Kind::MaterializedView, {edits.front().view.name}}, [&] { views_.apply(edits); });
+  return {"COMMIT", {.notices = std::move(jobs_.notices())}};
+}
+
+void CatalogChange::attempt(const CatalogCommand& command, const std::function<void()>& change) {
+  for (int attempts = 1;; ++attempts) {
     try {
       jobs_.notices().clear();
       seen_ = catalog_.latest_entries();
-      if (command.verb == CatalogCommand::Verb::Insert)
-        tag += " 0 " + std::to_string(jobs_.insert(statement, {.name = command.names[0], .owner = own_name()}));
-      else if (command.verb == CatalogCommand::Verb::Drop) drop(command);
-      else define(command, statement);
-      break;
+      return change();
     } catch (const CatalogFailure& failure) {
-      if (failure.status() == http::kNoAnswer) session_.principal.audit(tag + " " + command.names[0] + ": the outcome is unknown");
+      if (failure.status() == http::kNoAnswer)
+        session_.principal.audit(command.tag() + " " + command.names[0] + ": the outcome is unknown");
       if (!has_lost_race(command, failure)) throw;
-      if (attempt == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict, failure.details());
+      if (attempts == kMostCatalogAttempts) throw CatalogFailure(failure.what(), http::kConflict, failure.details());
     }
   }
-  if (command.verb < CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
-  return {tag, {.notices = std::move(jobs_.notices())}};
 }
 
 /// An object keeps its owner, and is planned with the owner's rights even if an administrator changes it.
@@ -89,19 +104,62 @@ void CatalogChange::define(const CatalogCommand& command, const std::string& sta
   if (old) check_owner(session_.principal, old->owner, old->label()).or_throw();
   const std::string owner = old ? old->owner : own_name();
   if (command.kind == CatalogObject::Kind::Secret) return define_secret(command, {command.kind, command.names[0], owner});
+  if (command.kind == CatalogObject::Kind::MaterializedView) return define_view(command, statement, old);
 
-  const sql::DefinitionPlan plan = jobs_.plan(statement, owner);
+  const sql::DefinitionPlan plan = jobs_.plan(statement, owner, {});
   jobs_.notices() = plan.notices;
   if (plan.links.empty()) return;
   if (old.has_value() == plan.replaces.empty()) throw CatalogFailure("the object was changed concurrently; try again", kEntryChanged);
   CatalogLinks links = parse_links(plan.links).or_throw();
   CatalogObject& object = links.defines.at(0);
   object.owner = owner;
-  object.job = old ? old->job : 0;
-  if (object.kind != CatalogObject::Kind::MaterializedView) store(links, plan.replaces);
-  else if (old) jobs_.alter_view(*old, object, plan);
-  else jobs_.create_view(object, plan);
+  store(links, plan.replaces);
   if (!catalog_.await_copies(object)) jobs_.notices().emplace_back("some nodes do not have a copy of the function's code yet");
+}
+
+void CatalogChange::define_view(const CatalogCommand& command, const std::string& statement, const std::optional<CatalogObject>& old) {
+  ViewEdits none;
+  ViewEdits& pending = session_.pending != nullptr ? *session_.pending : none;
+  const std::string owner = old ? old->owner : own_name();
+  const bool has_dataflows = catalog_.enable_dataflows();
+  const sql::DefinitionPlan plan = jobs_.plan(statement, owner, {has_dataflows ? session_.dialect : "", shared_views_of(owner)});
+  jobs_.notices() = plan.notices;
+  if (plan.links.empty()) return;
+  const auto earlier = std::ranges::find_if(pending, [&](const ViewEdit& one) { return one.view.key() == command.object().key(); });
+  if (earlier == pending.end() && old.has_value() == plan.replaces.empty())
+    throw CatalogFailure("the object was changed concurrently; try again", kEntryChanged);
+  ViewEdit edit{parse_links(plan.links).or_throw().defines.at(0),
+                old ? old->definition : "",
+                plan.settings,
+                plan.script,
+                plan.query_notices,
+                plan.reads_topic};
+  edit.view.owner = owner;
+  edit.view.job = old ? old->job : 0;
+  if (!has_dataflows) return views_.apply_as_script(edit);
+  const bool breaks_dependent = !plan.broken_dependent.empty();
+  if (session_.pending == nullptr && breaks_dependent)
+    throw Failure(plan.broken_dependent + "; alter both views in one transaction", sqlstate::kDependentObjects);
+  if (session_.pending == nullptr || (pending.empty() && !session_.defers_edits && !breaks_dependent)) return views_.apply({edit});
+  if (breaks_dependent)
+    jobs_.notices().push_back("the change waits for COMMIT, and the transaction must correct this: " + plan.broken_dependent);
+  else if (!session_.defers_edits) jobs_.notices().emplace_back("the change waits for COMMIT, like the earlier one");
+  if (earlier == pending.end()) return pending.push_back(std::move(edit));
+  edit.old_definition = earlier->old_definition;
+  edit.settings.merge(earlier->settings);
+  *earlier = std::move(edit);
+}
+
+std::vector<CatalogObject> CatalogChange::shared_views_of(const std::string& owner) {
+  std::map<std::string, CatalogObject> views;
+  for (const CatalogLinks& links : catalog_.job_links()) {
+    if (!links.is_dataflow() || links.defines[0].owner != owner) continue;
+    for (const CatalogObject& view : links.defines) views[view.key()] = view;
+  }
+  for (const ViewEdit& edit : session_.pending != nullptr ? std::span(*session_.pending) : std::span<ViewEdit>()) {
+    if (edit.view.owner == owner) views[edit.view.key()] = edit.view;
+  }
+  return map_values(views);
 }
 
 void CatalogChange::define_secret(const CatalogCommand& command, const CatalogObject& secret) {
@@ -128,7 +186,9 @@ void CatalogChange::store(const CatalogLinks& links, const std::string& replaced
   for (const CatalogLinks& user : all) {
     if (user.job == 0 || !has_object(user.uses, object)) continue;
     jobs_.notices().push_back(user.label() + " keeps the previous definition until " +
-                              (user.stored() != nullptr ? "ALTER MATERIALIZED VIEW ... REFRESH" : "its script is upgraded"));
+                              (user.stored() == nullptr ? "its script is upgraded"
+                               : user.is_dataflow()     ? "ALTER MATERIALIZED VIEW ... REFRESH, or another change of its job's views"
+                                                        : "ALTER MATERIALIZED VIEW ... REFRESH"));
   }
   if (code_of_function(object).empty() || std::ranges::none_of(all, [&](const auto& user) { return has_object(user.uses, object); }))
     return;
@@ -166,22 +226,39 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
 }
 
 void CatalogChange::drop(const CatalogCommand& command) {
+  views_.retire_superseded();
   const std::vector<CatalogLinks> all = catalog_.links();
   const std::vector<CatalogObject> objects = objects_to_drop(command, all);
-  const auto audit = [&](const CatalogObject& object) {
-    session_.principal.audit(CatalogCommand{command.verb, object.kind}.tag() + " " + object.name);
+  std::vector<JobId> jobs = jobs_of_objects(objects);
+  const auto keeps_job = [&](const CatalogLinks& links) {
+    return links.is_dataflow() && std::ranges::count(jobs, links.job) > 0 && !has_object(objects, links.defines[0]);
   };
-  for (const JobId job : jobs_of_objects(objects)) jobs_.find_slots(job);
-  if (objects.size() > 1 && drop_atomically(objects)) {
-    std::ranges::for_each(objects, audit);
+  for (const JobId job : jobs) jobs_.find_slots(job);
+  if (objects.size() > 1 && std::ranges::none_of(all, keeps_job) && drop_atomically(objects)) {
+    for (const CatalogObject& object : objects) audit_drop(object);
   } else {
-    for (const CatalogObject& object : dependents_first(objects, all)) {
-      if (object.job != 0) jobs_.drop_view(object.job);
-      else commit(erasing({object}));
-      audit(object);
-    }
+    jobs = drop_in_turn(dependents_first(objects, all));
   }
-  for (const JobId job : jobs_of_objects(objects)) jobs_.forget(job);
+  for (const JobId job : jobs) jobs_.forget(job);
+}
+
+/// Consecutive views of one job are dropped in one change.
+std::vector<JobId> CatalogChange::drop_in_turn(const std::vector<CatalogObject>& objects) {
+  std::vector<JobId> cancelled;
+  for (auto first = objects.begin(); first != objects.end();) {
+    const JobId job = first->job;
+    const auto end = job == 0 ? first + 1 : std::find_if(first, objects.end(), [&](const CatalogObject& next) { return next.job != job; });
+    std::set<std::string> keys;
+    std::for_each(first, end, [&](const CatalogObject& view) { keys.insert(view.key()); });
+    if (job == 0) commit(erasing({*first}));
+    else if (views_.drop(job, keys)) cancelled.push_back(job);
+    for (; first != end; ++first) audit_drop(*first);
+  }
+  return cancelled;
+}
+
+void CatalogChange::audit_drop(const CatalogObject& object) const {
+  session_.principal.audit(CatalogCommand{CatalogCommand::Verb::Drop, object.kind}.tag() + " " + object.name);
 }
 
 bool CatalogChange::drop_atomically(const std::vector<CatalogObject>& objects) {

@@ -6,6 +6,7 @@
 #include <weir/shell/catalog_jobs.hpp>
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/script_server.hpp>
+#include <weir/shell/view_changes.hpp>
 
 namespace weir::shell {
 
@@ -17,14 +18,24 @@ class CatalogChange {
 
   /// Throws Failure.
   CatalogAnswer execute(const CatalogCommand& command, const std::string& statement) &&;
+  /// Applies the edits that the session's transaction has deferred. Throws Failure.
+  CatalogAnswer commit_pending() &&;
 
  private:
   void define(const CatalogCommand& command, const std::string& statement);
+  void define_view(const CatalogCommand& command, const std::string& statement, const std::optional<CatalogObject>& old);
+  /// Returns the views of this owner's dataflows, as they are after the session's pending edits.
+  std::vector<CatalogObject> shared_views_of(const std::string& owner);
+  /// Calls `change` again while concurrent statements make it fail.
+  void attempt(const CatalogCommand& command, const std::function<void()>& change);
   void define_secret(const CatalogCommand& command, const CatalogObject& secret);
   void store(const CatalogLinks& links, const std::string& replaced_name);
   void drop(const CatalogCommand& command);
   /// Returns the named objects, with their dependents if the command cascades.
   std::vector<CatalogObject> objects_to_drop(const CatalogCommand& command, const std::vector<CatalogLinks>& all);
+  /// Drops the objects in the order of their dependencies. Returns the jobs that it has cancelled.
+  std::vector<JobId> drop_in_turn(const std::vector<CatalogObject>& objects);
+  void audit_drop(const CatalogObject& object) const;
   /// Returns false, without a change, if a node may not know the command for that.
   bool drop_atomically(const std::vector<CatalogObject>& objects);
   std::vector<EntryChange> erasing(const std::vector<CatalogObject>& objects) const;
@@ -36,6 +47,7 @@ class CatalogChange {
   ClusterCatalog catalog_;
   const CatalogSession& session_;
   CatalogJobs jobs_;
+  ViewChanges views_{catalog_, jobs_};
   EntriesPtr seen_;  // read before anything else
 };
 

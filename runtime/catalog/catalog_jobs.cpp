@@ -10,13 +10,11 @@
 #include <weir/base/sql_states.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/api_client.hpp>
-#include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/node/entry_store.hpp>
 #include <weir/node/job_owner.hpp>
 #include <weir/shell/catalog_failure.hpp>
-#include <weir/sql/upgrade_settings.hpp>
 #include <weir/wire/view_reader_messages.hpp>
 
 namespace weir::shell {
@@ -26,6 +24,8 @@ constexpr std::uint32_t kViewCheckpointIntervalMs = 1000;  // readers and depend
 constexpr Duration kJobResponseLimit{30'000};              // for a job to start or end, and for an election
 constexpr Duration kFirstCheckpointLimit{3000};            // within which a job with a wrong address or path usually fails
 constexpr Duration kRepeatedFailureLimit{10'000};          // within which a failed job usually reaches the cause of its failure again
+constexpr Duration kLagReportLimit{3000};                  // within which a new job reports how far it is behind
+constexpr Duration kExistingInputLimit{30'000};            // CREATE waits this long for a job to read the input that exists
 constexpr Duration kLongestStatementWait = std::chrono::hours(24);
 constexpr Duration kShortestJobPoll{20};
 constexpr Duration kLongestJobPoll{500};
@@ -54,35 +54,23 @@ void throw_script_errors(const api::ScriptInfo& info) {
   if (!info.errors.empty()) throw Failure(info.errors.front().message, info.errors.front().details.value_or(ErrorDetails()));
 }
 
-std::uint32_t probation_ms_of(const std::string& value) {
-  std::string compact = value;
-  std::erase(compact, ' ');
-  const Result<Duration> time = parse_duration(compact);
-  if (!time || *time < Duration(0) || *time > kLongestStatementWait)
-    throw Failure("'weir.probation' must be a duration of at most 24 hours, such as '30 s', not '" + value + "'");
-  return static_cast<std::uint32_t>(time->count());
-}
-
-api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const sql::DefinitionPlan& plan) {
-  api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
-  for (const auto& [key, value] : plan.settings) {
-    if (key == "parallelism.default") request.parallelism = packed.parallelism;
-    if (key == "execution.checkpointing.interval") request.checkpoint_interval_ms = packed.checkpoint_interval_ms;
-    if (key == sql::kProbationSetting) request.probation_ms = probation_ms_of(value);
-    if (key.starts_with(sql::kBackfillPrefix)) request.options[key] = value;
-  }
-  if (const auto names = sql::confirmed_states(plan.settings, sql::kAcceptPrefix); !names.empty()) request.accept = names;
-  if (const auto names = sql::confirmed_states(plan.settings, sql::kDropStatePrefix); !names.empty()) request.drop_state = names;
-  return request;
-}
-
 /// A failed restore names only the first state that must be dropped, while the notes name all.
-Failure undone_upgrade(const api::ChangeInfo& change) {
+Failure undone_upgrade(const api::ChangeInfo& change, const std::string& effect) {
   StateNotes drops = change.details.value_or(StateNotes());
   std::erase_if(drops, [](const api::Note& note) { return note.consent != consent::kDropIfStored; });
-  Error error = in_sql_terms({"the view keeps its definition, because the upgrade was undone: " + change.message, flag_terms(drops)});
+  Error error = in_sql_terms({effect + ", because the upgrade was undone: " + change.message, flag_terms(drops)});
   for (const api::Note& note : drops) error.message.append(". ").append(in_sql_terms({note.text, flag_terms({note})}).message);
   return Failure(error.message);
+}
+
+[[noreturn]] void rethrow_in_sql_terms() {
+  const CatalogFailure failure = current_catalog_failure();
+  const Error error = in_sql_terms({failure.what(), failure.details()});
+  throw CatalogFailure(error.message, failure.status(), error.details);
+}
+
+std::optional<std::uint64_t> unread_records(const api::JobInfo& job) {
+  return job.rates && job.rates->lag ? job.rates->lag->records : std::nullopt;
 }
 
 bool was_backfilled(const api::ChangeInfo& change) {
@@ -90,11 +78,11 @@ bool was_backfilled(const api::ChangeInfo& change) {
 }
 
 /// Returns the notes of a finished upgrade that say how its result differs from that of a new view.
-std::vector<std::string> upgrade_notices(const api::ChangeInfo& change) {
+std::vector<std::string> upgrade_notices(const api::ChangeInfo& change, const CatalogJobs::Upgrade& upgrade) {
   std::vector<std::string> notices;
   for (const api::Note& note : change.details.value_or(StateNotes())) {
     if (note.is(note_code::kNoBackfill) || note.is(note_code::kNotRecomputed) || note.is(note_code::kIncomplete) ||
-        note.is(note_code::kCaveat))
+        (upgrade.reports_caveats && note.is(note_code::kCaveat)))
       notices.push_back(in_sql_terms({note.text, flag_terms({note})}).message);
   }
   return notices;
@@ -129,7 +117,12 @@ std::string CatalogJobs::post(HttpHandler JobRoutes::* handler, const std::strin
   while (true) {
     if (check) check();
     const HttpAnswer answer = (jobs_.*handler)(call);
-    if (!may_succeed_later(answer) || steady_now() >= deadline || is_abandoned()) return body_or_throw(answer);
+    if (!may_succeed_later(answer)) return body_or_throw(answer);
+    if (steady_now() >= deadline || is_abandoned()) {
+      const Error error = error_of_response(answer);
+      throw CatalogFailure(error.message, answer.status == http::kConflict ? std::uint32_t{http::kUnavailable} : answer.status,
+                           error.details);
+    }
     std::this_thread::sleep_for(kLongestJobPoll);
   }
 }
@@ -143,13 +136,25 @@ auto CatalogJobs::retry_while_busy(const Call& call) const {
   return result;
 }
 
-sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::string& owner) {
-  const auto planned = retry_while_busy([&] { return scripts_.define(owned_script(statement, owner, session_.time_zone)); });
+sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::string& owner, const PlanContext& context) {
+  api::ScriptRequest request = owned_script(statement, owner, session_.time_zone);
+  request.options[kDialectOption] = context.dialect;
+  request.options[kOwnViewsOption] = links_text(CatalogLinks{.defines = context.views});
+  const auto planned = retry_while_busy([&] { return scripts_.define(request); });
   throw_script_errors(*planned);
   return api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
 }
 
-api::SubmitRequest CatalogJobs::pack(const api::ScriptRequest& script, const std::string& definition) {
+CatalogLinks CatalogJobs::plan_suspension(const api::JobInfo& failed) {
+  const api::ScriptRequest request{.script = failed.details.value_or(ErrorDetails()).operator_name,
+                                   .name = bundles_.file(failed.bundle).or_throw().string(),
+                                   .options = failed.options};
+  const auto planned = retry_while_busy([&] { return scripts_.plan_suspension(request); });
+  throw_script_errors(*planned);
+  return parse_links(planned->printed).or_throw();
+}
+
+api::SubmitRequest CatalogJobs::pack(api::ScriptRequest script, const std::function<void(CatalogLinks&)>& edit_links) {
   auto packed = retry_while_busy([&] { return scripts_.pack(script); });
   throw_script_errors(packed->info);
   const api::ScriptJobInfo& job = packed->info.jobs.at(0);
@@ -158,20 +163,40 @@ api::SubmitRequest CatalogJobs::pack(const api::ScriptRequest& script, const std
   for (const api::ScriptMessage& notice : packed->info.notices) notices_.push_back(notice.message);
   ScriptBundle& bundle = packed->bundles.at(0);
   CatalogLinks links = parse_links(bundle.links).or_throw();
-  for (CatalogObject& view : links.defines) view.definition = definition;
+  if (edit_links) edit_links(links);
   bundle.links = links_text(links);
   api::SubmitRequest request;
   request.bundle = routes_.bundles->put(owned_bundle(to_bytes(bundle), owner_in(script.options)).or_throw()).or_throw();
-  request.options = script.options;
+  script.options.erase(kOwnViewsOption);
+  request.options = std::move(script.options);
   request.parallelism = job.parallelism;
   request.checkpoint_interval_ms = job.checkpoint_interval_ms;
   return request;
 }
 
-api::SubmitRequest CatalogJobs::pack(const CatalogObject& view, const sql::DefinitionPlan& plan) {
-  api::ScriptRequest script = owned_script(plan.script, view.owner, "UTC");
-  script.name = view.name;
-  return pack(script, view.definition);
+api::SubmitRequest CatalogJobs::pack_dataflow(const Dataflow& dataflow, const std::string& script) {
+  api::ScriptRequest request = owned_script(script, dataflow.views.at(0).owner, "UTC");
+  request.name = dataflow.name;
+  request.options[kOwnViewsOption] = links_text(CatalogLinks{.defines = dataflow.views});
+  return pack(std::move(request), [&](CatalogLinks& links) { links.replaces = dataflow.replaces; });
+}
+
+api::SubmitRequest CatalogJobs::pack_view_script(const CatalogObject& view, const std::string& script) {
+  api::ScriptRequest request = owned_script(script, view.owner, "UTC");
+  request.name = view.name;
+  return pack(std::move(request), [&](CatalogLinks& links) { links.defines.at(0).definition = view.definition; });
+}
+
+api::JobInfo CatalogJobs::info_of(std::uint64_t job) {
+  return await<api::JobInfo>(path_of_job(job), kJobResponseLimit, [](const api::JobInfo&) { return true; });
+}
+
+std::set<std::uint64_t> CatalogJobs::ended_jobs() {
+  std::set<std::uint64_t> ended;
+  for (const api::JobInfo& job : await<api::JobList>("/api/v1/jobs", kJobResponseLimit, [](const api::JobList&) { return true; }).jobs) {
+    if (job.ended_ms) ended.insert(job.id);
+  }
+  return ended;
 }
 
 api::JobInfo CatalogJobs::submit(api::SubmitRequest request) {
@@ -185,8 +210,7 @@ api::JobInfo CatalogJobs::submit(api::SubmitRequest request) {
   return await<api::JobInfo>(path_of_job(submitted.id), kFirstCheckpointLimit, has_settled);
 }
 
-void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPlan& plan) {
-  api::SubmitRequest request = pack(view, plan);
+std::uint64_t CatalogJobs::start_views(api::SubmitRequest request) {
   if (!request.checkpoint_interval_ms) {
     request.checkpoint_interval_ms = std::min(kViewCheckpointIntervalMs, routes_.defaults.checkpoint_interval_ms.value_or(UINT32_MAX));
     request.adaptive_checkpoints = !routes_.defaults.checkpoint_interval_ms;
@@ -199,45 +223,77 @@ void CatalogJobs::create_view(const CatalogObject& view, const sql::DefinitionPl
                   job.details.value_or(ErrorDetails()));
   }
   if (job.status != "running") notices_.push_back("the view cannot be read yet, because " + job_status_notice(job));
+  return job.id;
 }
 
-void CatalogJobs::alter_view(const CatalogObject& old, const CatalogObject& view, const sql::DefinitionPlan& plan) try {
-  api::ChangeRequest request = view_upgrade_request(pack(view, plan), plan);
-  const auto mode = request.options.find(backfill::kModeOption);
-  if (old.definition == view.definition && mode != request.options.end() && (mode->second == "on" || mode->second == "retained"))
-    request.rebuild = std::vector{view.name};
-  const std::string path = path_of_job(view.job) + "/changes";
-  const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
-    const std::optional<CatalogObject> now = ClusterCatalog(routes_).find(old);
-    if (!now || now->job != old.job || (now->definition != old.definition && now->definition != view.definition))
-      throw CatalogFailure("the view was changed concurrently; try again", kEntryChanged);
+void CatalogJobs::await_input(std::uint64_t id, bool awaits_lag) {
+  const auto is_known = [&](const api::JobInfo& job) { return job.status != "running" || !awaits_lag || unread_records(job); };
+  api::JobInfo job = await<api::JobInfo>(path_of_job(id), kLagReportLimit, is_known);
+  if (job.status != "running" || (!awaits_lag && unread_records(job).value_or(0) == 0)) return;
+  const std::uint64_t existing = job.records_read + unread_records(job).value_or(0);
+  const auto has_read = [&](const api::JobInfo& now) { return now.records_read >= existing || unread_records(now) == 0U; };
+  job = await<api::JobInfo>(path_of_job(id), kExistingInputLimit, [&](const api::JobInfo& now) { return now.ended_ms || has_read(now); });
+  if (!has_read(job)) return notices_.push_back("the view is incomplete until job " + std::to_string(id) + " has read the existing input");
+  // The checkpoint in progress may have begun earlier. An idle job takes no further one, but then its newest has all rows.
+  const std::uint64_t last = job.newest_checkpoint ? job.newest_checkpoint->id + 2 : 1;
+  await<api::JobInfo>(path_of_job(id), kFirstCheckpointLimit, [&](const api::JobInfo& now) {
+    return now.ended_ms || (now.newest_checkpoint && now.newest_checkpoint->id >= last);
+  });
+}
+
+bool CatalogJobs::await_changes(std::uint64_t job) {
+  int polls = 0;
+  const auto is_idle = [&](const api::ChangeList& list) {
+    ++polls;
+    return std::ranges::all_of(list.changes, [](const api::ChangeInfo& change) { return change.ended_ms.has_value(); });
   };
-  const bool had_failed =
-      await<api::JobInfo>(path_of_job(view.job), kJobResponseLimit, [](const api::JobInfo&) { return true; }).status == "failed";
-  auto change = api::from_json<api::ChangeInfo>(post(&JobRoutes::change, path, api::to_json(request), check_unchanged)).or_throw();
+  const auto list = await<api::ChangeList>(path_of_job(job) + "/changes", kLongestStatementWait, is_idle);
+  if (polls == 1 && is_idle(list)) return false;
+  if (is_abandoned()) throw Failure("the statement was cancelled", sqlstate::kQueryCanceled);
+  return true;
+}
+
+CatalogJobs::Upgrade CatalogJobs::request_upgrade(std::uint64_t job, const api::ChangeRequest& request,
+                                                  const std::function<void()>& check) try {
+  api::JobInfo before = info_of(job);
+  find_slots(job);
+  const std::string body = post(&JobRoutes::change, path_of_job(job) + "/changes", api::to_json(request), check);
+  return {std::move(before), api::from_json<api::ChangeInfo>(body).or_throw(), Duration(request.probation_ms.value_or(0))};
+} catch (const Failure&) {
+  rethrow_in_sql_terms();
+}
+
+void CatalogJobs::await_upgrade(const Upgrade& upgrade, const std::string& if_undone) try {
+  const std::uint64_t job = upgrade.before.id;
   const auto own_in = [&](const api::ChangeList& list) {
-    const auto found = std::ranges::find(list.changes, change.id, &api::ChangeInfo::id);
-    return found == list.changes.end() ? change : *found;
+    const auto found = std::ranges::find(list.changes, upgrade.change.id, &api::ChangeInfo::id);
+    return found == list.changes.end() ? upgrade.change : *found;
   };
   const auto has_ended = [&](const api::ChangeList& list) { return own_in(list).ended_ms.has_value(); };
-  change = own_in(await<api::ChangeList>(path, kLongestStatementWait, has_ended));
-  if (change.status == "undone") throw undone_upgrade(change);
+  const api::ChangeInfo change = own_in(await<api::ChangeList>(path_of_job(job) + "/changes", kLongestStatementWait, has_ended));
+  if (change.status == "undone") throw undone_upgrade(change, if_undone);
   if (change.ended_ms) {
-    std::ranges::move(upgrade_notices(change), std::back_inserter(notices_));
+    std::ranges::move(upgrade_notices(change, upgrade), std::back_inserter(notices_));
+    drop_unread_slots(job);
+    const bool had_failed = upgrade.before.status == "failed";
+    const auto is_on_probation = [](const api::Note& note) { return note.is(note_code::kOnProbation); };
+    const auto starts_reading = [](const api::Note& note) { return note.is(note_code::kAdded) || note.is(note_code::kNotRecomputed); };
+    const StateNotes notes = change.details.value_or(StateNotes());
+    if (!had_failed && std::ranges::none_of(notes, is_on_probation) &&
+        (was_backfilled(change) || std::ranges::none_of(notes, starts_reading)))
+      return;
     // Without a backfill, a failed job reads the same input again, and its first checkpoint may precede that.
-    if (had_failed && !was_backfilled(change))
-      await<api::JobInfo>(path_of_job(view.job), kRepeatedFailureLimit, [](const api::JobInfo& job) { return job.ended_ms.has_value(); });
-    watch_probation(view.job, change, Duration(request.probation_ms.value_or(0)));
-    return await_upgraded_job(view.job, change);
+    if (had_failed && !was_backfilled(change) && session_.socket != -1)
+      await<api::JobInfo>(path_of_job(job), kRepeatedFailureLimit, [](const api::JobInfo& info) { return info.ended_ms.has_value(); });
+    watch_probation(job, change, upgrade.probation);
+    return await_upgraded_job(job, change, if_undone);
   }
-  const LeaderRequest withdrawal{"POST", path_of_job(view.job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
+  const LeaderRequest withdrawal{"POST", path_of_job(job) + "/withdraw", api::to_json(api::WithdrawRequest{change.id})};
   if (is_cancelled() && cluster_.ask(withdrawal).status == http::kAccepted)
     throw Failure("the statement was cancelled", sqlstate::kQueryCanceled);
-  notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(view.job) + "'");
+  notices_.push_back("the upgrade is still in progress; see 'weir changes " + std::to_string(job) + "'");
 } catch (const Failure&) {
-  const CatalogFailure failure = current_catalog_failure();
-  const Error error = in_sql_terms({failure.what(), failure.details()});
-  throw CatalogFailure(error.message, failure.status(), error.details);
+  rethrow_in_sql_terms();
 }
 
 void CatalogJobs::watch_probation(std::uint64_t job, const api::ChangeInfo& change, Duration requested) {
@@ -253,7 +309,7 @@ void CatalogJobs::watch_probation(std::uint64_t job, const api::ChangeInfo& chan
   }
 }
 
-void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& change) {
+void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& change, const std::string& if_undone) {
   const auto has_settled = [&](const api::JobInfo& job) {
     const bool has_checkpoint = job.newest_checkpoint && job.newest_checkpoint->completed_ms > change.ended_ms.value_or(0);
     return job.ended_ms || waits_for_slots(job) || (job.status == "running" && has_checkpoint);
@@ -263,28 +319,27 @@ void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& ch
   const auto list = await<api::ChangeList>(path_of_job(id) + "/changes", kJobResponseLimit, [](const api::ChangeList&) { return true; });
   for (const api::ChangeInfo& later : list.changes) {
     for (const api::Note& note : later.details.value_or(StateNotes())) {
-      if (note.is(note_code::kRolledBack) && note.subject == std::to_string(change.id))
-        throw Failure("the view keeps its definition, because " + note.text);
+      if (note.is(note_code::kRolledBack) && note.subject == std::to_string(change.id)) throw Failure(if_undone + ", because " + note.text);
     }
   }
   if (job.status == "failed")
-    throw Failure("the view has its new definition, but its job has failed: " + job.message, job.details.value_or(ErrorDetails()));
+    throw Failure("the statement has taken effect, but its job has failed: " + job.message, job.details.value_or(ErrorDetails()));
   if (job.status != "running") notices_.push_back(job_status_notice(job));
 }
 
-void CatalogJobs::drop_view(std::uint64_t job) {
+void CatalogJobs::cancel(std::uint64_t job) {
   HttpAnswer answer = cluster_.ask({"POST", path_of_job(job) + "/cancel"});
   if (answer.status == http::kConflict) answer = cluster_.ask({"DELETE", path_of_job(job)});  // it may have ended
   if (answer.status == http::kNotFound) throw CatalogFailure("the view was dropped concurrently; try again", kEntryChanged);
   body_or_throw(answer);
 }
 
-void CatalogJobs::find_slots(std::uint64_t job) {
+bool CatalogJobs::find_slots(std::uint64_t job) {
   const HttpAnswer stored = cluster_.ask({"GET", std::string(wire::kViewJobsPath) + "/" + std::to_string(job)});
   const HttpAnswer info = cluster_.ask({"GET", path_of_job(job)});
-  if (stored.status != http::kOk || info.status != http::kOk) return;
+  if (stored.status != http::kOk || info.status != http::kOk) return false;
   const Result<Manifest> manifest = decode_manifest(as_span(stored.body));
-  if (!manifest) return;
+  if (!manifest) return false;
   JobSlots slots{api::from_json<api::JobInfo>(info.body).or_throw()};
   for (const OperatorParts& source : manifest->operators) {
     if (const auto slot = generated_slot_of(source)) slots.generated.push_back(*slot);
@@ -293,6 +348,19 @@ void CatalogJobs::find_slots(std::uint64_t job) {
   // A node removes a bundle that no job uses, unless it was stored recently.
   if (!slots.generated.empty() && bundles_.file(slots.job.bundle)) std::ignore = bundles_.copy_for(slots.job.bundle, "");
   slots_[job] = std::move(slots);
+  return true;
+}
+
+/// Only a checkpoint of the new plan shows which slots it has. A finished upgrade has completed one.
+void CatalogJobs::drop_unread_slots(std::uint64_t job) {
+  JobSlots unread = slots_[job];
+  if ((unread.generated.empty() && unread.named.empty()) || !find_slots(job)) return;
+  const JobSlots& now = slots_[job];
+  if (!now.job.newest_checkpoint || now.job.bundle == unread.job.bundle) return;
+  std::erase_if(unread.generated, [&](const std::string& slot) { return std::ranges::count(now.generated, slot) > 0; });
+  std::erase_if(unread.named, [&](const std::string& slot) { return std::ranges::count(now.named, slot) > 0; });
+  slots_[job] = std::move(unread);
+  if (std::string remaining = drop_generated_slots(job); !remaining.empty()) notices_.push_back(std::move(remaining));
 }
 
 std::string CatalogJobs::drop_generated_slots(std::uint64_t job) {
@@ -334,7 +402,7 @@ std::uint64_t CatalogJobs::insert(const std::string& statement, const CatalogObj
     text.append(sql::placeholder_size(std::string_view(statement).substr(at)) > 0 ? 2 : 1, statement[at]);
   api::ScriptRequest script = owned_script(text, table.owner, session_.time_zone);
   script.name = "insert-" + table.name + (table.owner.empty() ? "" : "-" + table.owner);
-  api::JobInfo job = submit(pack(script, ""));
+  api::JobInfo job = submit(pack(script));
   session_.principal.audit("INSERT " + table.name);
   const auto is_over = [&](const api::JobInfo& info) { return info.ended_ms || !is_bounded_ || waits_for_slots(info); };
   job = await<api::JobInfo>(path_of_job(job.id), kLongestStatementWait, is_over);

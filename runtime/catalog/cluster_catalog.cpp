@@ -1,11 +1,16 @@
 #include <weir/shell/cluster_catalog.hpp>
 
 #include <algorithm>
+#include <iterator>
+#include <span>
 
 #include <weir/base/confinement.hpp>
 #include <weir/base/node_socket.hpp>
+#include <weir/base/release_series.hpp>
 #include <weir/base/sql_states.hpp>
+#include <weir/base/version.hpp>
 #include <weir/coordination/catalog_rules.hpp>
+#include <weir/coordination/protocol.hpp>
 #include <weir/encoding/ascii.hpp>
 #include <weir/node/entry_handlers.hpp>
 #include <weir/node/job_owner.hpp>
@@ -35,6 +40,16 @@ void add_unlinked_views(std::vector<CatalogLinks>& all, const AskTasks& ask) {
   }
 }
 
+std::vector<JobId> superseded_among(const std::vector<CatalogLinks>& all) {
+  std::vector<JobId> jobs;
+  for (const CatalogLinks& merged : all) {
+    for (const CatalogLinks& other : merged.replaces.size() > 1 ? std::span(all) : std::span<const CatalogLinks>()) {
+      if (merged.supersedes(other)) jobs.push_back(other.job);
+    }
+  }
+  return jobs;
+}
+
 /// Whether a query, in lower case, may reach objects whose names are not in its text.
 bool may_list_objects(std::string_view text) {
   constexpr std::string_view kWords[] = {"pg_", "information_schema", "show", "regclass", "_privilege", "u&"};
@@ -60,7 +75,7 @@ EntriesPtr ClusterCatalog::latest_entries() const {
   return *latest;
 }
 
-std::vector<CatalogLinks> ClusterCatalog::links() {
+std::vector<CatalogLinks> ClusterCatalog::all_links() {
   const HttpAnswer answer = cluster_.ask({"GET", kCatalogLinksPath});
   std::vector<CatalogLinks> all;
   if (answer.status == http::kNotFound) {  // the leader runs an earlier release
@@ -69,8 +84,36 @@ std::vector<CatalogLinks> ClusterCatalog::links() {
   } else {
     all = parse_links_list(body_or_throw(answer)).or_throw();
   }
+  return all;
+}
+
+std::vector<CatalogLinks> ClusterCatalog::job_links() {
+  std::vector<CatalogLinks> all = all_links();
+  const std::vector<JobId> superseded = superseded_among(all);
+  std::erase_if(all, [&](const CatalogLinks& links) { return std::ranges::count(superseded, links.job) > 0; });
   add_unlinked_views(all, routes_.ask_tasks);
   return all;
+}
+
+std::vector<CatalogLinks> ClusterCatalog::links() {
+  std::vector<CatalogLinks> all;
+  for (const CatalogLinks& links : job_links()) std::ranges::move(links.by_object(), std::back_inserter(all));
+  return all;
+}
+
+std::vector<JobId> ClusterCatalog::superseded_jobs() { return superseded_among(all_links()); }
+
+bool ClusterCatalog::has_dataflows() const { return entries().local()->find(kClusterEntries, kDataflowsEntry) != nullptr; }
+
+/// A leader of an earlier release would store the entry without checking the nodes.
+bool ClusterCatalog::enable_dataflows() {
+  if (has_dataflows()) return true;
+  const auto list = api::from_json<api::NodeList>(body_or_throw(cluster_.ask({"GET", "/api/v1/nodes"}))).or_throw();
+  const auto differs = [](const api::NodeInfo& node) { return !node.version.empty() && series_of(node.version) != series_of(kVersion); };
+  if (std::ranges::any_of(list.nodes, differs)) return false;
+  const auto stored = entries().change({{kClusterEntries, kDataflowsEntry, "true"}});
+  if (!stored && stored.error().status != http::kConflict) throw CatalogFailure(stored.error().message, stored.error().status);
+  return stored.ok();
 }
 
 std::optional<CatalogObject> ClusterCatalog::find(const CatalogObject& named) {
@@ -87,7 +130,8 @@ std::vector<CatalogObject> ClusterCatalog::objects(const Principal& principal) {
   for (CatalogLinks& one : links()) {
     const bool is_hidden = principal.role == AccessRole::Reader || std::ranges::any_of(one.uses, is_foreign_secret);
     for (CatalogObject& object : one.defines) {
-      if (is_hidden || (object.job != 0 && !principal.owns(object.owner))) object.definition.clear();
+      if (is_hidden || (object.job != 0 && !principal.owns(object.owner)))
+        object = {object.kind, object.name, object.owner, object.job, "", std::move(object.columns)};
       if (!is_foreign_secret(object)) all.push_back(std::move(object));
     }
   }
@@ -112,7 +156,7 @@ bool ClusterCatalog::succeeds(JobId next, JobId ended) {
   const api::JobInfo before = info_of(ended);
   const api::JobInfo after = info_of(next);
   if (!before.ended_ms || before.name != after.name || owner_in(before.options) != owner_in(after.options)) return false;
-  const std::vector<CatalogLinks> all = links();
+  const std::vector<CatalogLinks> all = job_links();
   std::vector<JobId> upstream = {next};
   for (std::size_t i = 0; i < upstream.size(); ++i) {
     const auto user = std::ranges::find(all, upstream[i], &CatalogLinks::job);

@@ -19,8 +19,16 @@ class ClusterCatalog {
   EntryStore& entries() const { return *routes_.entries; }
   EntriesPtr latest_entries() const;
 
-  /// Returns the stored objects first, and then the jobs, oldest first.
+  /// Returns the stored objects first, and then the jobs, oldest first. Omits a job whose views have moved to another one.
+  std::vector<CatalogLinks> job_links();
+  /// The same with separate links for each view of a dataflow.
   std::vector<CatalogLinks> links();
+  std::vector<JobId> superseded_jobs();
+
+  /// Whether all nodes can run dataflows, according to this node's entries.
+  bool has_dataflows() const;
+  /// The same, but records it if it has become true. From then on, nodes of earlier releases cannot join the cluster.
+  bool enable_dataflows();
   /// Returns the first object with the key of `named`.
   std::optional<CatalogObject> find(const CatalogObject& named);
   /// Omits the secrets of other owners, and the definitions that the principal must not use.
@@ -41,6 +49,8 @@ class ClusterCatalog {
   bool await_copies(const CatalogObject& function);
 
  private:
+  std::vector<CatalogLinks> all_links();
+
   const HttpRoutesOptions& routes_;
   ClusterCalls cluster_;
 };

@@ -7,6 +7,14 @@
 #include <weir/shell/catalog_listings.hpp>
 
 namespace weir::shell {
+namespace {
+
+CatalogError current_catalog_error() {
+  const CatalogFailure failure = current_catalog_failure();
+  return {{failure.what(), failure.details()}, failure.sqlstate()};
+}
+
+}  // namespace
 
 /// Materialized views and system tables are described by a query, which knows the session's search path.
 bool NodeCatalog::handles(std::string_view statement) const {
@@ -27,11 +35,19 @@ CatalogAnswer NodeCatalog::run(const std::string& statement, const CatalogSessio
 
 Result<CatalogAnswer, CatalogError> NodeCatalog::execute(const std::string& statement, const CatalogSession& session) {
   try {
-    if (catalog_statements_in(statement).size() > 1) throw Failure("expected a single statement", sqlstate::kSyntaxError);
+    const bool is_view = parse_catalog_command(statement).kind == CatalogObject::Kind::MaterializedView;  // its query has another grammar
+    if (!is_view && catalog_statements_in(statement).size() > 1) throw Failure("expected a single statement", sqlstate::kSyntaxError);
     return run(statement, session);
   } catch (...) {
-    const CatalogFailure failure = current_catalog_failure();
-    return CatalogError{{failure.what(), failure.details()}, failure.sqlstate()};
+    return current_catalog_error();
+  }
+}
+
+Result<CatalogAnswer, CatalogError> NodeCatalog::commit(const CatalogSession& session) {
+  try {
+    return CatalogChange(routes_, scripts_, session).commit_pending();
+  } catch (...) {
+    return current_catalog_error();
   }
 }
 

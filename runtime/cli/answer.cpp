@@ -20,6 +20,15 @@ bool is_number(const std::string& text) {
 
 std::string job_path(std::uint64_t job) { return "/jobs/" + std::to_string(job); }
 
+std::optional<ViewInJob> find_stored_view(ApiClient& client, const std::string& name) {
+  if (is_number(name)) return std::nullopt;
+  const std::vector<CatalogObject> objects = client.catalog();
+  const auto view = std::ranges::find(objects, CatalogObject{.name = name}.key(), &CatalogObject::key);
+  if (view == objects.end() || view->job == 0 || view->kind != CatalogObject::Kind::MaterializedView) return std::nullopt;
+  const auto all = static_cast<std::size_t>(std::ranges::count(objects, view->job, &CatalogObject::job));
+  return ViewInJob{view->job, all - 1, !view->is_of_script()};
+}
+
 std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
   if (is_number(job)) return "/jobs/" + job;
   const auto list = answer<api::JobList>(client.get("/jobs"));
@@ -34,6 +43,16 @@ std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
   if (found != nullptr && !ended(*found) && std::ranges::count_if(list.jobs, is_running_namesake) > 1) {
     client.warn_once("several active jobs have the name '" + job + "'; this command applies only to the newest, job " +
                      std::to_string(found->id));
+  }
+  const auto is_its_job = [&](const ViewInJob& view) {
+    return found == nullptr || (view.is_stored && (found->id == view.job || (meant == Meant::Running && ended(*found))));
+  };
+  if (const std::optional<ViewInJob> view = find_stored_view(client, job); view && is_its_job(*view)) {
+    if (view->others > 0) {
+      client.warn_once("materialized view '" + job + "' shares job " + std::to_string(view->job) + " with " + std::to_string(view->others) +
+                       (view->others == 1 ? " other view" : " other views") + "; this command applies to the whole job");
+    }
+    return job_path(view->job);
   }
   if (found != nullptr) return job_path(found->id);
   const auto near = nearest_word(job, names);

@@ -21,10 +21,18 @@ T answer(const std::string& json) {
 /// The path of a job in the HTTP API.
 std::string job_path(std::uint64_t job);
 
+/// A materialized view in the cluster's catalog.
+struct ViewInJob {
+  std::uint64_t job = 0;
+  std::size_t others = 0;  // views of the same job
+  bool is_stored = false;  // false for the view of a script, and if the user may not see its definition
+};
+std::optional<ViewInJob> find_stored_view(ApiClient& client, const std::string& name);
+
 /// Which of several jobs of one name is meant before the others.
 enum class Meant : std::uint8_t { Running, Ended };
 
-/// The path of the job that a person means by a number or a name. Of several of a name it is the one submitted last, of those that
+/// The path of the job that a person means by a number, a name or the name of one of its views. Of several of a name it is the one submitted last, of those that
 /// have not ended, or that have, if there are any.
 std::string job_path(ApiClient& client, const std::string& job, Meant meant = Meant::Running);
 

@@ -17,6 +17,7 @@
 #include <weir/cli/text_table.hpp>
 #include <weir/coordination/phrases.hpp>
 #include <weir/node/operator_report.hpp>
+#include <weir/node/query_types.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/node/worker_log.hpp>
 #include <weir/wire/legacy_health.hpp>
@@ -201,6 +202,26 @@ void print_logs(const Invocation& invocation, const JobLine& line) {
 }
 
 /// The answer has no body, so what is printed is the job as it was.
+/// Deleting a job by the name of one view must not delete the others. Returns false if the name is not that of such a view.
+bool drop_shared_view(const Invocation& invocation, const std::string& name) {
+  ApiClient client(invocation.connection);
+  const std::optional<ViewInJob> view = find_stored_view(client, name);
+  if (!view || view->others == 0) return false;
+  const api::JobInfo job = answer<api::JobInfo>(client.get(job_path(view->job)));
+  if (!view->is_stored) {
+    if (job.name == name) return false;
+    throw Failure("job " + std::to_string(job.id) + " has other views besides '" + name + "'; to end them all, give the job's number");
+  }
+  std::string quoted;
+  for (const char c : name) quoted.append(c == '`' ? 2 : 1, c);
+  const std::string json = client.post_job("/query", api::to_json(api::QueryRequest{"DROP MATERIALIZED VIEW `" + quoted + "`"}));
+  for (const std::string& notice : answer<api::QueryResult>(json).notices) client.warn_once(notice);
+  if (invocation.json) print_json(client.get(job_path(job.id)));
+  else
+    std::cout << printable("materialized view " + name + " was dropped; job " + std::to_string(job.id) + " keeps its other views") << '\n';
+  return true;
+}
+
 void forget(const Invocation& invocation, const JobLine& line) {
   ApiClient client(invocation.connection);
   const std::string path = job_path(client, line.job, Meant::Ended);
@@ -249,7 +270,9 @@ void add_asking(CLI::App& app, Invocation& invocation) {
         command == savepoint ? "the job has ended, or with --keep-running the savepoint is written" : "the job has ended";
     command->add_flag("--wait", line->wait, "wait until " + until);
   }
-  cancel->callback([line, &invocation] { ask(invocation, *line, "cancel", "{}", "will be cancelled"); });
+  cancel->callback([line, &invocation] {
+    if (!drop_shared_view(invocation, line->job)) ask(invocation, *line, "cancel", "{}", "will be cancelled");
+  });
   stop->callback([line, &invocation] { ask(invocation, *line, "stop", "{}", "will stop with a final checkpoint"); });
   savepoint->callback([line, &invocation] {
     const std::string will = line->keep_running ? "will keep running after a savepoint in " : "will stop with a savepoint in ";
@@ -284,7 +307,9 @@ void add_job_commands(CLI::App& app, Invocation& invocation) {
 
   CLI::App* forgets = add_job_command(app, invocation, "forget", "Delete an ended job and its checkpoints", line->job);
   forgets->get_option("JOB")->description("job id, or job name: the newest ended job of that name");
-  forgets->callback([line, &invocation] { forget(invocation, *line); });
+  forgets->callback([line, &invocation] {
+    if (!drop_shared_view(invocation, line->job)) forget(invocation, *line);
+  });
 }
 
 }  // namespace weir::cli

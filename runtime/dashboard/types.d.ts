@@ -114,6 +114,8 @@ declare namespace Api {
   interface CatalogObject {
     name: string;
     kind: string;
+    job?: number;
+    definition?: string;
     columns: SqlColumn[]
   }
   interface Query { columns: SqlColumn[]; rows: Rows.Cell[][]; cuts: { age_ms: number }[]; notices: string[] }

@@ -81,6 +81,7 @@ Result<void> check_consent(const StateNotes& notes, const std::vector<std::strin
   std::erase_if(reasons, [&](const api::Note& note) { return !forbids(note) && !note.is(note_code::kNoBackfill); });
   ErrorDetails details = flag_terms(reasons);
   details.code = "consent_required";
+  if (reasons.front().is(note_code::kNoBackfill)) details.subject = reasons.front().text;
   return Error{"the edited script changes the meaning of its state: " + joined(note_texts(reasons), ". "), details};
 }
 

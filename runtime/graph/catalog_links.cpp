@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/encoding/ascii.hpp>
@@ -23,11 +24,32 @@ void append_link_fields(std::string& text, const std::vector<std::string>& field
   }
 }
 
+void append_link_record(std::string& text, const std::vector<std::string>& fields) {
+  append_link_fields(text, fields);
+  text += ';';
+}
+
+void append_link_details(std::string& text, const CatalogObject& view) {
+  for (const std::string& key : view.reads) append_link_record(text, {"A", "reads", key});
+  for (const std::string& source : view.sources) append_link_record(text, {"A", "source", source});
+  if (!view.failure.empty()) append_link_record(text, {"A", "failure", view.failure});
+  if (!view.layout.empty()) append_link_record(text, {"A", "layout", view.layout});
+}
+
+/// Ignores the details of later releases.
+void add_link_detail(CatalogObject& view, const std::string& name, const std::string& value) {
+  if (name == "reads") view.reads.push_back(value);
+  if (name == "source") view.sources.push_back(value);
+  if (name == "failure") view.failure = value;
+  if (name == "layout") view.layout = value;
+}
+
 void append_linked_objects(std::string& text, const std::string& role, const std::vector<CatalogObject>& objects) {
   for (const CatalogObject& object : objects) {
     append_link_fields(text, {role, object.noun(), object.name, object.owner, std::to_string(object.job), object.definition});
     for (const CatalogObject::Column& column : object.columns) append_link_fields(text, {column.name, column.type});
     text += ';';
+    if (role == "D") append_link_details(text, object);
   }
 }
 
@@ -62,12 +84,46 @@ std::string CatalogLinks::label() const {
   return object != nullptr ? object->label() : "job " + std::to_string(job) + " '" + job_name + "'";
 }
 
+const CatalogObject* CatalogLinks::defined(const std::string& key) const {
+  const auto found = std::ranges::find(defines, key, &CatalogObject::key);
+  return found == defines.end() ? nullptr : &*found;
+}
+
+CatalogLinks::Version CatalogLinks::version() const {
+  Version made{job};
+  for (const CatalogObject& view : defines) made.digest = hash_join(made.digest, hash_bytes(view.definition + view.failure));
+  return made;
+}
+
+bool CatalogLinks::supersedes(const CatalogLinks& other) const {
+  const auto is_other = [&](const Version& replaced) { return replaced.job == other.job && replaced == other.version(); };
+  return other.job != job && is_stored() && other.is_stored() && defines[0].owner == other.defines[0].owner &&
+         std::ranges::any_of(replaces, is_other);
+}
+
+std::vector<CatalogLinks> CatalogLinks::by_object() const {
+  if (!is_dataflow()) return {*this};
+  std::map<std::string, const CatalogObject*> known;
+  for (const CatalogObject& object : uses) known[object.key()] = &object;
+  for (const CatalogObject& view : defines) known[view.key()] = &view;
+  return mapped(defines, [&](const CatalogObject& view) {
+    CatalogLinks own{job, job_name, {view}};
+    for (const std::string& key : view.reads) {
+      if (!known.contains(key)) continue;
+      const CatalogObject& used = *known.at(key);
+      own.uses.push_back({used.kind, used.name, used.owner, used.job});
+    }
+    return own;
+  });
+}
+
 std::string links_text(const CatalogLinks& links) {
   std::string text;
   if (links.job == 0 && links.defines.empty() && links.uses.empty()) return text;
   append_link_fields(text, {std::to_string(links.job), links.job_name});
   append_linked_objects(text += ';', "D", links.defines);
   append_linked_objects(text, "U", links.uses);
+  for (const auto& [job, digest] : links.replaces) append_link_record(text, {"R", std::to_string(job), std::to_string(digest)});
   return text;
 }
 
@@ -80,6 +136,13 @@ Result<CatalogLinks> parse_links(std::string_view text) {
       const auto job = fields.size() == 2 ? parse_whole<std::uint64_t>(fields[0]) : std::nullopt;
       if (!job) return damaged;
       links = {*job, fields[1]};
+    } else if (fields.size() == 3 && fields[0] == "A" && !links.defines.empty()) {
+      add_link_detail(links.defines.back(), fields[1], fields[2]);
+    } else if (fields.size() == 3 && fields[0] == "R") {
+      const auto job = parse_whole<std::uint64_t>(fields[1]);
+      const auto digest = parse_whole<std::uint64_t>(fields[2]);
+      if (!job || !digest) return damaged;
+      links.replaces.push_back({*job, *digest});
     } else if (std::optional<CatalogObject> object = linked_object(fields)) {
       (fields[0] == "D" ? links.defines : links.uses).push_back(std::move(*object));
     } else {

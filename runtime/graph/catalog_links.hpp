@@ -2,9 +2,13 @@
 // function or secret has its links in a stored entry. A job has them in its bundle and in its plan, so they change atomically with
 // its code. Values.
 //
-//   links  := job "," name "," ";" (("D" | "U") "," object ";")*              defined and used objects
+//   links  := job "," name "," ";" (("D" | "U") "," object ";" detail*)* ("R," job "," digest ",;")*     defined, used and replaced
 //   object := kind "," name "," owner "," job "," definition "," (column "," type ",")*        the texts are percent-encoded
+//   detail := "A," ("reads" | "source" | "failure" | "layout") "," value ",;"
 //   list   := (links "\n")*
+//
+// Only a dataflow has details and replaced links, which releases before 0.22 cannot read. A dataflow is a job that maintains stored
+// materialized views, and that further views can join.
 #pragma once
 
 #include <cstdint>
@@ -38,6 +42,12 @@ struct CatalogObject {
   std::string definition = {};       // the CREATE statement; empty for a secret, and for a view that a submitted script defines
   std::vector<Column> columns = {};  // of a used object: those that its user needs
 
+  // The remaining fields are set only for a view of a dataflow.
+  std::vector<std::string> reads = {};    // the keys of the objects that it uses, other than through a materialized view
+  std::vector<std::string> sources = {};  // identify the sources of the tables among those
+  std::string failure = {};               // if not empty, why it is suspended: it keeps its rows, but no longer changes
+  std::string layout = {};                // of the rows of a suspended view; see sql/suspended_view.hpp
+
   bool is_relation() const { return kind != Kind::Function && kind != Kind::Secret; }
   bool is_of_script() const { return kind == Kind::MaterializedView && definition.empty(); }
   /// Identifies the object. Names are case-insensitive, and tables and views share a namespace.
@@ -55,14 +65,37 @@ struct CatalogObject {
   std::string label() const { return noun() + " '" + name + "'"; }
 };
 
+/// Begins a source that only one job can read, such as a named replication slot.
+inline constexpr char kExclusiveSource = '!';
+
 struct CatalogLinks {
+  /// The links of a job at some time.
+  struct Version {
+    std::uint64_t job = 0;
+    std::uint64_t digest = 0;
+
+    friend bool operator==(const Version&, const Version&) = default;
+  };
+
   std::uint64_t job = 0;  // 0 for a stored entry, and in a bundle
   std::string job_name = {};
   std::vector<CatalogObject> defines = {};
   std::vector<CatalogObject> uses = {};
+  /// What the links of a dataflow were derived from: its previous links, and those of the jobs whose views it takes over.
+  std::vector<Version> replaces = {};
 
-  /// The object that a CREATE statement has stored. Null for the job of a script or of an INSERT.
-  const CatalogObject* stored() const { return defines.size() == 1 && !defines[0].is_of_script() ? defines.data() : nullptr; }
+  /// False for the job of a script or of an INSERT.
+  bool is_stored() const { return !defines.empty() && !defines[0].is_of_script(); }
+  bool is_dataflow() const { return is_stored() && !defines[0].reads.empty(); }
+  /// The object that a CREATE statement has stored. Null unless there is exactly one.
+  const CatalogObject* stored() const { return defines.size() == 1 && is_stored() ? defines.data() : nullptr; }
+  /// Returns null if no defined object has this key.
+  const CatalogObject* defined(const std::string& key) const;
+  Version version() const;
+  /// Whether all views of the other job have moved to this one.
+  bool supersedes(const CatalogLinks& other) const;
+  /// Returns separate links for each view of a dataflow, which use one another. Other links are returned as they are.
+  std::vector<CatalogLinks> by_object() const;
   /// The label of that object, or else "job 7 'orders'".
   std::string label() const;
 };

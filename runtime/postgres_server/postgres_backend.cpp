@@ -7,6 +7,7 @@
 #include <weir/shell/postgres_error.hpp>
 #include <weir/shell/subscription.hpp>
 #include <weir/sql/postgres_input.hpp>
+#include <weir/sql/view_definition.hpp>
 
 namespace weir::shell {
 namespace {
@@ -95,9 +96,23 @@ PostgresRows PostgresBackend::subscribe(const std::string& statement) {
   return {subscription_fields(subscription->fields()), transaction_.settings()->style, std::move(next_page)};
 }
 
-CatalogAnswer PostgresBackend::ask_catalog(const std::string& statement) {
-  auto found = connection_.catalog.execute(
-      statement, {connection_.principal, transaction_.settings()->style.zone.name(), connection_.channel.socket(), &connection_.cancelled});
+CatalogSession PostgresBackend::catalog_session() {
+  const SessionSettings& settings = *transaction_.settings();
+  return {.principal = connection_.principal,
+          .time_zone = settings.style.zone.name(),
+          .socket = connection_.channel.socket(),
+          .cancelled = &connection_.cancelled,
+          .dialect = settings.is_legacy() ? sql::kLegacyDialect : sql::kPostgresDialect,
+          .pending = transaction_.pending_edits(),
+          .defers_edits = sql::equal_but_for_case(settings.value_of("weir.transactional_ddl"), "on")};
+}
+
+void PostgresBackend::commit_edits() {
+  const CatalogSession session = catalog_session();
+  if (session.pending != nullptr && !session.pending->empty()) answer_of_catalog(connection_.catalog.commit(session));
+}
+
+CatalogAnswer PostgresBackend::answer_of_catalog(Result<CatalogAnswer, CatalogError> found) {
   if (!found) throw PostgresFailure(found.error().sqlstate, found.error().message, found.error().details);
   for (const std::string& notice : found->result.notices) send_warning(connection_.channel, notice);
   return std::move(*found);
@@ -109,12 +124,12 @@ bool PostgresBackend::changes_catalog(const std::string& statement) const {
 
 std::string PostgresBackend::change_catalog(const std::string& statement) {
   if (is_declared_read_only(*transaction_.settings())) throw PostgresFailure("25006", "a read-only transaction cannot change the catalog");
-  return ask_catalog(statement).tag;
+  return answer_of_catalog(connection_.catalog.execute(statement, catalog_session())).tag;
 }
 
 PostgresRows PostgresBackend::list(const std::string& statement) {
   if (!connection_.catalog.handles(statement)) return open(statement, {});
-  const api::QueryResult result = ask_catalog(statement).result;
+  const api::QueryResult result = answer_of_catalog(connection_.catalog.execute(statement, catalog_session())).result;
   return {mapped(result.columns, [](const auto& column) { return column.name; }), result.rows};
 }
 

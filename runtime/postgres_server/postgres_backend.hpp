@@ -41,12 +41,15 @@ class PostgresBackend {
   /// Returns the command tag.
   std::string change_catalog(const std::string& statement);
   PostgresRows list(const std::string& statement);
+  /// Applies the edits of views that the transaction has deferred.
+  void commit_edits();
 
  private:
   QueryClient client() const;
   QueryRows answer(QueryOrder order, PostgresParameters parameters);
   PostgresRows subscribe(const std::string& statement);
-  CatalogAnswer ask_catalog(const std::string& statement);
+  CatalogSession catalog_session();
+  CatalogAnswer answer_of_catalog(Result<CatalogAnswer, CatalogError> found);
   void check_subscriber() const;
 
   const PostgresConnection& connection_;

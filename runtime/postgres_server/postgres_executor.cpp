@@ -140,7 +140,9 @@ std::string PostgresExecutor::run_command(Portal& portal) {
   switch (statement.kind) {
     case Kind::Weir: {
       std::string tag = backend_.change_catalog(statement.text);
-      has_changed_catalog_ = true;
+      const ViewEdits* const pending = transaction_.pending_edits();
+      const bool is_deferred = pending != nullptr && !pending->empty() && tag.ends_with(" MATERIALIZED VIEW") && !tag.starts_with("DROP");
+      has_changed_catalog_ = has_changed_catalog_ || !is_deferred;
       return tag;
     }
     case Kind::Copy: {
@@ -189,6 +191,12 @@ void PostgresExecutor::declare(Portal& portal) {
 
 std::string PostgresExecutor::end_transaction(Kind kind) {
   const bool commits = kind == Kind::Commit && transaction_.status() != Status::Failed;
+  try {
+    if (commits) backend_.commit_edits();
+  } catch (const Failure&) {  // as in PostgreSQL, a COMMIT that fails ends the transaction
+    end_transaction(Kind::Rollback);
+    throw;
+  }
   if (commits) transaction_.commit();
   else transaction_.roll_back();
   if (std::exchange(has_changed_catalog_, false) && !commits)

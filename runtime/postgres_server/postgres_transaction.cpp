@@ -45,6 +45,7 @@ std::shared_ptr<ReadSnapshot> PostgresTransaction::snapshot() {
 
 void PostgresTransaction::commit() {
   committed_ = scope_.current = scope_.lasting;
+  scope_.edits.clear();
   savepoints_.clear();
   snapshot_.reset();
   status_ = Status::Idle;

@@ -1,4 +1,4 @@
-// The transaction of a session, which scopes its settings and its snapshot. Statements outside BEGIN are in an implicit transaction, which
+// The transaction of a session, which scopes its settings, its snapshot and its deferred edits. Statements outside BEGIN are in an implicit transaction, which
 // ends at the next ReadyForQuery. The functions throw PostgresFailure. Not thread-safe.
 #pragma once
 
@@ -9,6 +9,7 @@
 
 #include <weir/shell/postgres_settings.hpp>
 #include <weir/shell/query_runner.hpp>
+#include <weir/shell/view_edit.hpp>
 
 namespace weir::shell {
 
@@ -26,6 +27,9 @@ class PostgresTransaction {
   /// The snapshot that the next query reads. Null unless the transaction is REPEATABLE READ or SERIALIZABLE.
   std::shared_ptr<ReadSnapshot> snapshot();
 
+  /// The edits of materialized views that wait for COMMIT. Null outside a transaction block.
+  ViewEdits* pending_edits() { return status_ == Status::Idle ? nullptr : &scope_.edits; }
+
   void begin() { status_ = Status::Open; }
   void commit();
   void roll_back();
@@ -40,6 +44,7 @@ class PostgresTransaction {
   struct Scope {
     SettingsPtr current;
     SettingsPtr lasting;  // without the effects of SET LOCAL
+    ViewEdits edits = {};
   };
 
   SettingsPtr with(const SettingsPtr& settings, const sql::PostgresAssignment& assignment) const;

@@ -99,6 +99,19 @@ std::vector<std::string> incomplete_results_of(const Options& options) {
   return backfill::incomplete_results(backfill_option(options, backfill::kSinksOption));
 }
 
+std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const Options& options) {
+  std::string obstacle;
+  sql::run_on_deep_stack([&] {
+    const sql::ScriptVersion old(before, state_outlines_of(before));
+    const sql::ScriptVersion now(after, state_outlines_of(after));
+    const std::string backend = options.has(kStateBackendOption) ? backfill_option(options, kStateBackendOption) : "";
+    const sql::BackfillPlan plan =
+        sql::plan_backfill({old, now, {}}, {.requested = true, .backend = parse_state_backend(backend, "").or_throw()});
+    obstacle = plan.runs() ? missing_history(plan) : plan.obstacle;
+  });
+  return obstacle;
+}
+
 JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& job, const Options& options, const BundlePlanner& plan) {
   JobGraph graph = sql::graph_with_deliveries(job.planned, backfill::from_list(backfill_option(options, backfill::kSinksOption)));
   if (!bundle.backfill || bundle.backfill->restores) return graph;

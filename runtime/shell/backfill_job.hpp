@@ -16,4 +16,7 @@ JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& j
 /// Returns the views and sinks that have missed a backfill, given the options of a job on a cluster.
 std::vector<std::string> incomplete_results_of(const Options& options);
 
+/// Returns why a requested backfill could not lead from one plan of a job to the other, or an empty string.
+std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const Options& options);
+
 }  // namespace weir::shell

@@ -177,6 +177,10 @@ void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request,
 
 }  // namespace
 
+sql::PlannedScript plan_bundle(const ScriptBundle& bundle, const Options& options) {
+  return EditedScriptPlanner(bundle.signature_cache)(bundle, options);
+}
+
 cli::ScriptSupport sql_support() {
   return {.run = run_sql,
           .read = read_for_cluster,

@@ -2,9 +2,13 @@
 #pragma once
 
 #include <weir/cli/script_support.hpp>
+#include <weir/sql/script.hpp>
 
 namespace weir::shell {
 
 cli::ScriptSupport sql_support();
+
+/// Plans the script of a job as a node does. Throws Failure.
+sql::PlannedScript plan_bundle(const ScriptBundle& bundle, const Options& options);
 
 }  // namespace weir::shell

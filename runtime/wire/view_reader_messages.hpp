@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,10 +31,11 @@ struct ViewJob {
   bool has_failed = false;
   std::uint64_t checkpoint = 0;  // its latest complete one
   bool is_cut = false;
-  std::vector<std::string> views = {};       // in that checkpoint
-  std::vector<std::string> incomplete = {};  // the operators of the views and sinks that have missed a backfill
+  std::vector<std::string> views = {};            // in that checkpoint
+  std::vector<std::string> incomplete = {};       // the operators of the views and sinks that have missed a backfill
+  std::map<std::string, std::string> stale = {};  // a notice for each view that no longer follows its tables
 };
-WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete);
+WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale);
 
 struct ViewJobs {
   std::vector<ViewJob> jobs;

@@ -109,7 +109,8 @@ class OneSeed(restore_paths.RestorePaths):
         sources = (Path(__file__).resolve().parents[2] / "runtime/sql").rglob("*.?pp")
         kinds = {kind for source in sources for kind in re.findall(r"class (\w+) (?:final )?: public Relation\b", source.read_text())}
         cases = {case.relation for case in edit_cases.FAST + edit_cases.FURTHER + edit_cases.BATCH}
-        self.assertEqual(kinds, cases | {"StoredResults"})  # only a Python job has that one; see restore_paths_long.py
+        # Only a Python job has the first, and only a stored view the second; see restore_paths_long.py and catalog/dataflow_test.py.
+        self.assertEqual(kinds, cases | {"StoredResults", "SuspendedRows"})
 
     def test_standalone_restores(self):
         self.check_standalone(SEED)

@@ -58,6 +58,11 @@ FAST = [
         "RankedRows",
         "SELECT k, v AS x FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k {|, s} ORDER BY ts {ASC|DESC}) AS n FROM t) WHERE n = 1",
     ),
+    Case(
+        "TemporalRelation",
+        "SELECT k, v AS x FROM t WHERE TO_TIMESTAMP_LTZ({v|w} * 10000000000, 0) {<|>} NOW() + INTERVAL '999' YEAR(3)",
+        definitions="SET 'weir.temporal-filters' = 'true';",
+    ),
     Case("ToChangelog", "SELECT k, x FROM TO_CHANGELOG(input => TABLE (SELECT k, {v|w} AS x FROM t WHERE v > {1|4}))"),
     Case(
         "WithPrimaryKey",

@@ -16,6 +16,7 @@ from tokens import TICKS
 from udf_cases import build_jar
 from wheels import python_environment
 
+OWN = "WITH ('dataflow' = 'own')"
 PREVIOUS = os.environ.get("WEIR_PREVIOUS")
 
 
@@ -64,7 +65,7 @@ class Failures(CatalogTest):
     def test_random_failures_and_changes_of_both_jobs(self):
         self.start_cluster(3)
         self.create_sales()
-        self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
+        self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest {OWN} AS {BY_REST}")
 
         def edit(view, query):
             extra = self.chance.choice(["0", "MAX(qty)", "MIN(qty)", "COUNT(DISTINCT qty)"])
@@ -93,7 +94,7 @@ class Failures(CatalogTest):
         (self.folder / "sales/all.json").write_text("".join(f'{{"shop": "{i}", "qty": 2}}\n' for i in range(rows)))
         self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}")
         self.await_rows("SELECT COUNT(*) FROM by_shop", [[rows]])
-        self.sql("CREATE MATERIALIZED VIEW total AS SELECT COUNT(DISTINCT shop), SUM(qty) FROM by_shop")
+        self.sql(f"CREATE MATERIALIZED VIEW total {OWN} AS SELECT COUNT(DISTINCT shop), SUM(qty) FROM by_shop")
         self.weir("limit", "total", "by_shop", "50000")
         self.wait_until(lambda: self.job("total")["records_read"] > 30_000, "a part of the snapshot")
         self.restart(0)
@@ -103,7 +104,7 @@ class Failures(CatalogTest):
 
     def test_a_cascade_that_a_kill_interrupts_drops_all_or_nothing(self):
         self.start_cluster()
-        views = "".join(f"CREATE MATERIALIZED VIEW m{i} AS TABLE v{i}; CREATE VIEW v{i + 1} AS TABLE m{i};" for i in range(3))
+        views = "".join(f"CREATE MATERIALIZED VIEW m{i} {OWN} AS TABLE v{i}; CREATE VIEW v{i + 1} AS TABLE m{i};" for i in range(3))
         self.sql(TICKS + "CREATE VIEW v0 AS TABLE ticks;" + views)
         self.weir("stop", "m2", "--wait")
         before = self.names()
@@ -149,7 +150,7 @@ class Failures(CatalogTest):
                    FROM sales, UNNEST(ARRAY[1, -1]) AS t (sign) WHERE qty >= 0 GROUP BY shop, sign"""
         audit = "SELECT SUM(balance) AS rest, SUM(ABS(balance)) AS volume FROM books"
         self.sell()
-        self.sql(f"CREATE MATERIALIZED VIEW books AS {books}; CREATE MATERIALIZED VIEW audit AS {audit}")
+        self.sql(f"CREATE MATERIALIZED VIEW books AS {books}; CREATE MATERIALIZED VIEW audit {OWN} AS {audit}")
         self.await_rows("TABLE audit", [[0, 2 * self.qty.total()]])
         steps = [
             "ALTER MATERIALIZED VIEW audit AS " + audit.replace(" FROM", ", SUM(n) AS n FROM"),
@@ -194,6 +195,10 @@ class Failures(CatalogTest):
                 self.refused("DROP TABLE ticks", "is used by", node=node)
                 self.sql("DROP TABLE ticks CASCADE", node=node)
                 self.assertCountEqual(self.names(node=node), ["sales", "by_shop", "by_rest"])
+        self.sql("ALTER MATERIALIZED VIEW by_shop SET ('dataflow' = 'shared')")
+        self.assertEqual([job["name"] for job in self.api("admin", "GET", "jobs")["jobs"]], ["by_shop"])
+        self.sell()
+        self.await_by_rest()
 
 
 class StoredFunctions(CatalogTest):

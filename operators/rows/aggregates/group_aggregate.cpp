@@ -41,6 +41,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows, public 
     if (options_.at_end) track_withheld(table);
     table_.emplace(context, aggregates_, std::move(table));
     (options_.at_end ? withheld_ : expiry_).follow(table_->groups());
+    if (starts_without_rows()) context.wake_at(context.now());
     wake_for_expiry();
   }
   bool opens_ahead() const override { return true; }
@@ -82,6 +83,7 @@ class GroupAggregate final : public ContextOperator, public CurrentRows, public 
   }
 
   Progress on_processing_time(ProcessingTime now) override {
+    if (starts_without_rows()) begin_without_rows();
     expiry_.wake_some(now.ms);
     const Progress progress = expire(kExpiriesInOneStep);
     wake_for_expiry();
@@ -106,6 +108,8 @@ class GroupAggregate final : public ContextOperator, public CurrentRows, public 
   static constexpr std::size_t kWritten = 0;   // index into GroupHead::times: the processing time of the last row
   static constexpr std::size_t kWithheld = 1;  // index into GroupHead::times: 1 while the group's result has not been emitted, otherwise 0
   static constexpr std::size_t kExpiriesInOneStep = 4096;
+
+  bool starts_without_rows() const { return options_.has_row_for_no_rows && !options_.at_end; }
 
   bool has_result(Group group) const { return head_of(group).rows > 0 || options_.has_row_for_no_rows; }
 

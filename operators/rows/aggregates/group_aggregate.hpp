@@ -31,7 +31,7 @@ struct GroupAggregateSpec {
   /// A group is dropped, without a retraction, when it has received no row for this long in processing time. With a TTL, unchanged results
   /// are emitted again, so that they do not expire downstream.
   std::optional<Duration> time_to_live = {};
-  bool has_row_for_no_rows = false;  // only without a key: a result always exists, from the first row or the end of the input on
+  bool has_row_for_no_rows = false;  // only without a key: a result exists even for empty input
   /// Batch mode: a group's result is withheld until event time ends. A result is retracted only if it was emitted before the job was
   /// restored. Cannot be combined with a TTL.
   bool at_end = false;

@@ -1,6 +1,7 @@
 #include <weir/coordination/catalog_rules.hpp>
 
 #include <algorithm>
+#include <iterator>
 
 #include <weir/base/text.hpp>
 #include <weir/coordination/change_history.hpp>
@@ -10,6 +11,7 @@ namespace weir {
 namespace {
 
 constexpr const char* kChangeDependents = "; drop or change the dependents first";
+constexpr const char* kChangedConcurrently = "the job's views were changed concurrently; try again";
 
 /// Identifies a job, or with job 0 the stored entry of an object.
 using LinkHolder = std::pair<JobId, std::string>;
@@ -63,13 +65,13 @@ class LinkCheck {
  public:
   LinkCheck(const ClusterState& state, LinkHolder holder, CatalogLinks links)
       : holder_(std::move(holder)), links_(std::move(links)), others_(links_by_holder(state)) {
-    const auto own = others_.find(holder_);
-    is_new_ = own == others_.end() || own->second.label() != links_.label();
+    if (const auto own = others_.find(holder_); own != others_.end()) before_ = own->second;
     others_.erase(holder_);
   }
 
   Result<void> run() const {
-    if (const std::string why = name_conflict(); !why.empty()) return Error{why, links_.stored()->duplicate_state()};
+    if (is_being_taken_over()) return Error{kChangedConcurrently, sqlstate::kSerializationFailure};
+    if (const std::string why = name_conflict(); !why.empty()) return Error{why, links_.defines[0].duplicate_state()};
     if (const std::string why = cycle(); !why.empty()) return Error{why, sqlstate::kInvalidDefinition};
     if (const std::string why = missing_object(); !why.empty()) return Error{why, sqlstate::kSerializationFailure};
     if (const std::string why = broken_dependents(); !why.empty()) return Error{why, sqlstate::kDependentObjects};
@@ -77,25 +79,43 @@ class LinkCheck {
   }
 
  private:
+  bool is_being_taken_over() const {
+    return !links_.defines.empty() && std::ranges::any_of(others_, [&](const auto& other) { return other.second.supersedes(before_); });
+  }
+
   std::string name_conflict() const {
-    const CatalogObject* object = links_.stored();
-    if (object == nullptr || !is_new_) return "";
+    if (!links_.is_stored()) return "";
+    std::set<std::string> known;
+    for (const CatalogObject& object : before_.defines) {
+      if (before_.is_stored()) known.insert(object.label());
+    }
+    std::set<std::string> added;
+    for (const CatalogObject& object : links_.defines) {
+      if (!known.contains(object.label())) added.insert(object.key());
+    }
     for (const auto& [holder, other] : others_) {
-      const auto same = std::ranges::find(other.defines, object->key(), &CatalogObject::key);
-      if (same != other.defines.end()) return "there is already a " + same->label();
+      const auto same = std::ranges::find_if(other.defines, [&](const CatalogObject& object) { return added.contains(object.key()); });
+      if (same != other.defines.end() && !links_.supersedes(other)) return "there is already a " + same->label();
     }
     return "";
   }
 
+  /// Follows each view of a dataflow by itself. A dataflow computes the stored views that it uses, so these may read its own views.
   std::string cycle() const {
     std::set<LinkHolder> seen;
+    std::map<LinkHolder, std::vector<CatalogLinks>> parts;
     for (std::vector<const CatalogLinks*> open{&links_}; !open.empty();) {
       const CatalogLinks& user = *open.back();
       open.pop_back();
       for (const CatalogObject& used : user.uses) {
         if (holder_of(used) == holder_) return links_.label() + " would depend on itself, since " + user.label() + " uses " + used.label();
-        if (!seen.insert(holder_of(used)).second) continue;
-        for (auto [at, end] = others_.equal_range(holder_of(used)); at != end; ++at) open.push_back(&at->second);
+        if ((used.job == 0 && links_.is_dataflow()) || !seen.emplace(used.job, used.key()).second) continue;
+        const auto [found, is_first] = parts.try_emplace(holder_of(used));
+        for (auto [at, end] = others_.equal_range(holder_of(used)); is_first && at != end; ++at)
+          std::ranges::move(at->second.by_object(), std::back_inserter(found->second));
+        for (const CatalogLinks& part : found->second) {
+          if (!part.is_dataflow() || part.defined(used.key()) != nullptr) open.push_back(&part);
+        }
       }
     }
     return "";
@@ -131,8 +151,19 @@ class LinkCheck {
   LinkHolder holder_;
   CatalogLinks links_;
   std::multimap<LinkHolder, CatalogLinks> others_;
-  bool is_new_ = false;
+  CatalogLinks before_;
 };
+
+/// Whether the jobs from which the links of a dataflow were derived are unchanged. The same links may be applied again.
+bool has_current_basis(const ClusterState& state, const CatalogLinks& links) {
+  return std::ranges::all_of(links.replaces, [&](const CatalogLinks::Version& basis) {
+    const JobRecord* job = state.job(basis.job);
+    if (job == nullptr || job->wish == JobWish::Cancel) return true;
+    const CatalogLinks::Version now = links_of_job(job->id, job->spec.name, job->plan.links).version();
+    const auto changes_links = [](const PendingChange& change) { return change.step.links.has_value(); };
+    return (now == basis || now == links.version()) && std::ranges::none_of(job->pending, changes_links);
+  });
+}
 
 Result<void> check_links(const ClusterState& state, const command::Submit& submit) {
   const auto repeats = [&](const auto& job) { return !submit.token.empty() && job.second.token == submit.token; };
@@ -145,8 +176,9 @@ Result<void> check_links(const ClusterState& state, const command::ChangeJob& ch
   const JobRecord* job = state.job(change.job);
   if (job == nullptr || change_with_token(*job, change.token)) return {};
   const CatalogLinks links = links_of_job(job->id, job->spec.name, after(job->plan, change.step).links);
-  const bool returns = change.step.revives && (links.stored() != nullptr || !links.uses.empty());
+  const bool returns = change.step.revives && (links.is_stored() || !links.uses.empty());
   if (!change.step.links && !returns) return {};
+  if (change.step.links && !has_current_basis(state, links)) return Error{kChangedConcurrently, sqlstate::kSerializationFailure};
   return LinkCheck(state, {job->id, ""}, links).run();
 }
 
@@ -193,7 +225,7 @@ std::vector<CatalogLinks> catalog_of(const ClusterState& state) {
   for (const auto& [id, job] : state.jobs()) {
     if (job.wish == JobWish::Cancel) continue;
     CatalogLinks links = links_of_job(id, job.spec.name, job.plan.links);
-    if (!job.ended() || links.stored() != nullptr) all.push_back(std::move(links));
+    if (!job.ended() || links.is_stored()) all.push_back(std::move(links));
   }
   return all;
 }

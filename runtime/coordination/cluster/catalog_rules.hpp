@@ -4,6 +4,7 @@
 //   - a stored object does not take a name that is in use
 //   - whatever an object or a job uses exists, with the columns that it needs
 //   - no object or job depends on itself
+//   - the new links of a dataflow were derived from the current links of the jobs that they replace
 //
 // A job with a pending upgrade must satisfy them with its old and its new links. Without links, no command is refused. Pure.
 #pragma once

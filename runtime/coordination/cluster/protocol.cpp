@@ -30,6 +30,7 @@ bool is_next_series(std::string_view earlier, std::string_view later) {
 }  // namespace
 
 std::uint32_t protocol_of_log(const StoredEntries& entries) {
+  if (entries.find(kClusterEntries, kDataflowsEntry) != nullptr) return kProtocolOfDataflows;
   if (entries.find(kClusterEntries, kBackupEntry) != nullptr) return kProtocolOfUploads;
   if (entries.find(kClusterEntries, kPartListsEntry) != nullptr) return kProtocolOfPartLists;
   if (entries.find(kClusterEntries, kAtomicDropsEntry) != nullptr) return kProtocolOfDrops;

@@ -33,6 +33,9 @@ inline constexpr std::uint32_t kProtocolOfUploads = 5;
 inline constexpr std::uint32_t kProtocolOfLanes = 6;
 inline constexpr std::uint32_t kProtocolOfCombiners = 6;
 inline constexpr std::uint32_t kProtocolOfDemand = 6;
+/// The first protocol version with the links of dataflows (graph/catalog_links.hpp). A cluster that has the entry refuses nodes without it.
+inline constexpr std::uint32_t kProtocolOfDataflows = 6;
+inline constexpr const char* kDataflowsEntry = "dataflows";
 
 /// The entry of kind kClusterEntries that the first checkpoint with part lists creates.
 inline constexpr const char* kPartListsEntry = "part-lists";

@@ -75,9 +75,16 @@ export async function open_file({ target }) {
   target.value = '';
 }
 
-/** Loads a job's script. Resolves to a notice for the user. @param {string} id @param {AbortSignal} gone */
+/** Loads a job's script, or the definitions of its stored views. Resolves to a notice for the user. @param {string} id @param {AbortSignal} gone */
 export async function open_job(id, gone) {
   const job = await request('GET', `jobs/${id}`), { script, masked } = await request('GET', `bundles/${job.bundle}/description`);
+  const { objects = [] } = await request('GET', 'catalog').catch(() => ({}));
+  const views = objects.filter((/** @type {Api.CatalogObject} */ view) => view.job === job.id && view.definition);
+  if (views.length > 0) {
+    const statements = views.map((/** @type {Api.CatalogObject} */ view) => `${view.definition?.replace(/^CREATE/, 'ALTER')}\n;\n`);
+    if (!gone.aborted) replace(statements.join('\n'), job.name);
+    return `${job_label(job)} maintains views of the cluster’s catalog. Edit a statement, select it, and choose Execute.`;
+  }
   if (script === undefined) return `${job_label(job)} is not a SQL script.`;
   if (!gone.aborted) replace(script, job.name, job);
   return masked ? 'Passwords are masked with asterisks. Enter them again, or use password.from-environment.' : '';

@@ -69,6 +69,10 @@ void handlers::change_entries(const LeaderCall& asked) {
   const auto change = std::get<command::ChangeEntries>(wire::decode_command(as_span(asked.call->body)).or_throw());
   if (const std::string why = obstacle_to_protocol(asked.control, kProtocolOfEntries); !why.empty())
     return refuse_call(asked.call, http::kConflict, kEntriesNeedUpgrade + why);
+  const auto enables_dataflows = [](const EntryChange& one) { return one.kind == kClusterEntries && one.name == kDataflowsEntry; };
+  if (const std::string why = obstacle_to_protocol(asked.control, kProtocolOfDataflows);
+      !why.empty() && std::ranges::any_of(change.changes, enables_dataflows))
+    return refuse_call(asked.call, http::kConflict, why);
   if (const auto room = leaves_room_for_verdicts(asked.control.state().entries(), change.changes); !room)
     return refuse_call(asked.call, http::kConflict, room.error());
   propose_entry_changes(asked, change);

@@ -1,6 +1,7 @@
 // What the leader tells the nodes that read materialized views (wire/view_reader_messages.hpp).
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/coordination/stale_views.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/node/api_handlers.hpp>
@@ -12,6 +13,7 @@ namespace weir::handlers {
 
 void get_view_jobs(const LeaderCall& asked) {
   wire::ViewJobs list;
+  auto stale = stale_views(asked.control.state());
   for (const auto& [id, record] : asked.control.state().jobs()) {
     if (record.ended() && !record.failed()) continue;
     wire::ViewJob& job = list.jobs.emplace_back(
@@ -21,6 +23,7 @@ void get_view_jobs(const LeaderCall& asked) {
       job.status = to_text(live->phase);
     if (const auto marks = record.plan.options.find(backfill::kSinksOption); marks != record.plan.options.end())
       job.incomplete = backfill::incomplete_results(marks->second);
+    job.stale = std::move(stale[id]);
     if (record.manifests.empty()) continue;
     job.is_cut = is_cut_through_views(record.manifests.front());
     for (const OperatorParts& stored : record.manifests.front().operators) {

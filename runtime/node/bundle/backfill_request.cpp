@@ -106,6 +106,7 @@ api::ChangeRequest BackfillRequest::with_backfill(api::ChangeRequest request) co
     const api::Note note{note_code::kDropped, name, output_title(name) + " is dropped with its state"};
     notes.push_back(request_drops(request, name) ? note : with_consent(note, consent::kDropState));
   }
+  notes.insert(notes.end(), caveats_.begin(), caveats_.end());
   request.effects = with_notes({.one_way = "a backfill replaces its state"}, std::move(notes));
   return request;
 }
@@ -137,6 +138,7 @@ api::ChangeRequest BackfillRequest::without_backfill(api::ChangeRequest request,
     if (const auto marks = incomplete_option(job, report_->incomplete)) request.options[backfill::kSinksOption] = *marks;
   }
   if (request.drop_state) request.drop_state = dropped_state(request);
+  notes.insert(notes.end(), caveats_.begin(), caveats_.end());
   request.effects = with_notes(std::move(effects), std::move(notes));
   return request;
 }

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/job_outline.hpp>
 
@@ -33,11 +34,15 @@ class BackfillRequest {
   /// backfill. `job` has the options that the job will have.
   api::ChangeRequest without_backfill(api::ChangeRequest request, api::StateEffects effects, const api::SubmitRequest& job) const;
 
+  /// Adds a note to the upgrade, with or without a backfill.
+  void add_caveat(std::string text) { caveats_.push_back({note_code::kCaveat, "", std::move(text)}); }
+
  private:
   BackfillChoices choices_;
   std::optional<PlanEffects> report_;
   std::string obstacle_;
   bool is_declined_ = false;  // the user has chosen an upgrade without a backfill
+  StateNotes caveats_;
 };
 
 /// Returns the value of backfill::kSinksOption with which a job has these incomplete results, or nothing if it has that value.

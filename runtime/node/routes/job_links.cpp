@@ -1,7 +1,9 @@
 #include <weir/node/job_links.hpp>
 
+#include <algorithm>
 #include <fstream>
 
+#include <weir/coordination/protocol.hpp>
 #include <weir/graph/catalog_links.hpp>
 #include <weir/node/job_owner.hpp>
 
@@ -22,25 +24,39 @@ Result<CatalogLinks> links_of_bundle(const std::filesystem::path& bundle) {
   auto links = parse_links(text);
   if (!links) return links;
   const std::string owner = owner_of_bundle_file(bundle);
+  const bool has_definitions = links->defines.size() == 1 || links->is_dataflow();
   for (CatalogObject& view : links->defines) {
     view.kind = CatalogObject::Kind::MaterializedView;
     view.owner = owner;
-    if (links->defines.size() > 1) view.definition.clear();
+    if (!has_definitions) view.definition.clear();
   }
   return links;
 }
 
 }  // namespace
 
+bool maintains_stored_views(const std::filesystem::path& bundle) {
+  const auto links = links_of_bundle(bundle);
+  return links && links->is_stored();
+}
+
 Result<std::optional<std::string>, EntryError> job_links(const std::filesystem::path& bundle, EntryStore* entries) {
   if (entries == nullptr) return std::optional<std::string>();
   const auto links = links_of_bundle(bundle);
   if (!links) return EntryError{links.error(), http::kBadRequest};
   if (entries->local()->revision == 0) {
-    const bool needs_catalog = !links->uses.empty() || links->stored() != nullptr;
+    const bool needs_catalog = !links->uses.empty() || links->is_stored();
     const auto latest = needs_catalog ? entries->change({EntryChange{kClusterEntries, "has-catalog", "true"}}) : entries->latest();
     if (!latest) return latest.error();
     if ((*latest)->revision == 0) return std::optional<std::string>();
+  }
+  // A bundle from another cluster, or one that was made by hand, has not passed the check that the statements make.
+  const auto has_details = [](const CatalogObject& view) {
+    return !view.reads.empty() || !view.sources.empty() || !view.failure.empty() || !view.layout.empty();
+  };
+  if ((!links->replaces.empty() || std::ranges::any_of(links->defines, has_details)) &&
+      entries->local()->find(kClusterEntries, kDataflowsEntry) == nullptr) {
+    if (const auto enabled = entries->change({EntryChange{kClusterEntries, kDataflowsEntry, "true"}}); !enabled) return enabled.error();
   }
   return std::optional(links_text(*links));
 }

@@ -13,4 +13,6 @@ namespace weir {
 /// Returns the links for a submission or an upgrade with this bundle. `entries` may be null.
 Result<std::optional<std::string>, EntryError> job_links(const std::filesystem::path& bundle, EntryStore* entries);
 
+bool maintains_stored_views(const std::filesystem::path& bundle);
+
 }  // namespace weir

@@ -53,6 +53,10 @@ std::string saved_script(const std::filesystem::path& savepoint) {
   }
 }
 
+constexpr const char* kViewsLeaveCatalog =
+    "the job's views will belong to the new script, so ALTER, DROP and SHOW CREATE will no longer apply to them; to keep them in the "
+    "catalog, use ALTER MATERIALIZED VIEW instead";
+
 /// True during a rolling upgrade, in which some nodes may not know all kinds of plans.
 bool has_other_release(ClusterCalls& cluster) {
   const auto list = api::from_json<api::NodeList>(cluster.ask({.method = "GET", .path = "/api/v1/nodes"}).body);
@@ -258,6 +262,7 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
     if (!links) return http_error(links.error().status, links.error());
     if (auto denied = deny_views(*links, job.id, call)) return *denied;
     request->links = *links;
+    if (before.file && maintains_stored_views(*before.file) && !maintains_stored_views(*now.file)) filling->add_caveat(kViewsLeaveCatalog);
   }
   if (options_.outline) {
     const auto old = outline(before);

@@ -32,6 +32,7 @@ class NoCatalog final : public CatalogStatements {
   Result<CatalogAnswer, CatalogError> execute(const std::string& /*statement*/, const CatalogSession& /*session*/) override {
     return CatalogError{{"a standalone job has no catalog; define its views in its own code"}, "0A000"};
   }
+  Result<CatalogAnswer, CatalogError> commit(const CatalogSession& /*session*/) override { return CatalogAnswer(); }
   bool is_founded_since_0_18() override { return true; }
 };
 

@@ -213,6 +213,7 @@ QueryRows QueryRunner::result_of(const QueryReport& report, std::string rows, co
     for (const auto& [id, view] : report.views) {
       const std::string name = std::string(kViewPrefix) + view;
       if (id == job.id && std::ranges::count(job.incomplete, name) > 0) result.notices.push_back(note_on_incomplete(name).text);
+      if (id == job.id && job.stale.contains(view)) result.notices.push_back(job.stale.at(view));
     }
     if ((report.is_live && !job.has_failed) || std::ranges::count(report.views, job.id, &ReadView::job) == 0) continue;
     result.cuts.push_back({job.id, job.cut, job.age_ms});

@@ -79,6 +79,7 @@ FoundView Subscription::find_view() {
       throw ViewUnavailable(found->job.title() + " runs on a release before 0.18, which has no subscriptions");
     if (!fields_.empty() && !can_continue_with(rows::unpacked_columns(found->view.columns)))
       throw QueryEnded("the columns of " + order_.view + " have changed; subscribe again without a position", QueryError::Fault::Gone);
+    stale_ = found->job.stale.contains(found->view.name) ? found->job.stale.at(found->view.name) : "";
     return *found;
   }
   if (survey_->is_partial) throw ViewUnavailable("a node that may hold " + order_.view + " does not respond" + kTryAgain);
@@ -123,7 +124,8 @@ Result<ChangePage, QueryError> Subscription::next(Duration wait) try {
     try {
       ChangePage page = step();
       available_ = steady_now();
-      last_notice_.clear();
+      if (page.kind != ChangePage::Kind::Nothing || stale_.empty()) last_notice_.clear();
+      else if (std::exchange(last_notice_, stale_) != stale_) return ChangePage{.notice = stale_};
       if (page.kind == ChangePage::Kind::Nothing) await_changes(wait);
       else if (page.kind != ChangePage::Kind::Changes || !page.rows.empty()) return page;
     } catch (const ViewUnavailable& cause) {

@@ -88,6 +88,7 @@ class Subscription {
   bool was_notified_ = false;  // since the last progress
   ProcessingTime next_own_poll_ = {};
   std::string last_notice_;
+  std::string stale_;  // why the view no longer changes, if so
 };
 
 bool is_subscribe(std::string_view statement);

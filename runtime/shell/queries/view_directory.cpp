@@ -107,11 +107,12 @@ void ViewDirectory::add_listed(ViewSurvey& survey, const wire::ViewJob& listed) 
   SurveyedJob& job = job_in(survey, listed.id);
   job.name = listed.name;
   job.incomplete = listed.incomplete;
-  if (responds) return;
+  job.stale = listed.stale;
   if (listed.has_failed) {
-    job = stored_.describe(listed);
+    if (!responds) job = stored_.describe(listed);
     return;
   }
+  // While a job starts or is changed, the tasks of only some of its views may respond.
   for (const std::string& name : listed.views) add_silent_view(job, name, listed.status);
 }
 

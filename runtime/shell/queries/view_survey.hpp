@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -60,14 +61,15 @@ struct SurveyedJob {
   std::string notice = {};  // for those who read the cut
   std::vector<SurveyedView> views = {};
   bool is_pinned = false;                    // its reader cannot start again at another cut
-  std::vector<std::string> incomplete = {};  // as in wire::ViewJob
+  std::vector<std::string> incomplete = {};  // these two are as in wire::ViewJob
+  std::map<std::string, std::string> stale = {};
 
   std::string schema() const { return "job_" + std::to_string(id); }
   /// Returns "job 7 (shops)".
   std::string title() const;
   const SurveyedView* view(const std::string& view_name) const;
 };
-WEIR_LAZY_RECORD(SurveyedJob, id, name, attempt, cut, age_ms, has_failed, wants_cut, notice, views, is_pinned, incomplete);
+WEIR_LAZY_RECORD(SurveyedJob, id, name, attempt, cut, age_ms, has_failed, wants_cut, notice, views, is_pinned, incomplete, stale);
 
 /// Borrows from a survey.
 struct FoundView {

@@ -20,6 +20,7 @@
 #include <weir/shell/script_report.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/slot_removal.hpp>
+#include <weir/shell/view_suspension.hpp>
 
 namespace weir::shell {
 namespace {
@@ -115,6 +116,7 @@ class PreviewRun {
 void serve_script(const api::ScriptRequest& request, ScriptUse use, PostgresChannel& channel) {
   if (use == ScriptUse::Preview) preview_and_exit(request, channel);
   if (use == ScriptUse::DropSlots) return send_report(channel, remove_generated_slots(request));
+  if (use == ScriptUse::Suspend) return send_report(channel, plan_suspension(request));
   const ScriptReport report = report_script(request, use, table_connectors());
   send_report(channel, report.info);
   if (use == ScriptUse::Pack) channel.send('S', report.catalogs + "\n" + report.stored);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <new>
+#include <set>
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
@@ -36,6 +37,21 @@ std::string store_code_file(const std::string& path) {
   return std::string(kStoredCodeScheme) + id + "/" + name.string();
 }
 
+/// The job's own views come first, so they hide the objects of the same names.
+std::vector<CatalogObject> objects_with_views(const std::string& own_views) {
+  std::vector<CatalogObject> objects = parse_links(own_views).or_throw().defines;
+  std::set<std::string> keys;
+  for (CatalogObject& view : objects) {
+    view.kind = CatalogObject::Kind::MaterializedView;
+    view.job = 0;
+    keys.insert(view.key());
+  }
+  for (CatalogObject& object : objects_of_parent_node()) {
+    if (!keys.contains(object.key())) objects.push_back(std::move(object));
+  }
+  return objects;
+}
+
 class ScriptReporter {
  public:
   ScriptReporter(const api::ScriptRequest& request, ScriptUse use)
@@ -48,9 +64,10 @@ class ScriptReporter {
       if (use_ == ScriptUse::Mask) return {{.printed = masked_text()}};
       const auto code = std::make_shared<ScriptCode>(code_of_parent_node);
       script_.code = code;
-      script_.stored_objects = objects_of_parent_node;
+      script_.stored_objects = [views = take_option(kOwnViewsOption)] { return objects_with_views(views); };
       script_.continues = [this](const sql::ScriptSettings&) { return request_.continues.value_or(false); };
-      if (use_ == ScriptUse::Define) return {{.printed = api::to_json(sql::plan_definition(script_, connectors, store_code_file))}};
+      if (use_ == ScriptUse::Define)
+        return {{.printed = api::to_json(sql::plan_definition(script_, connectors, {store_code_file, take_option(kDialectOption)}))}};
       find_placeholders();
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
       if (use_ == ScriptUse::Pack) report_.files = code->archive();
@@ -70,6 +87,11 @@ class ScriptReporter {
   }
 
  private:
+  std::string take_option(const char* name) {
+    const auto taken = request_.options.extract(name);
+    return taken ? taken.mapped() : "";
+  }
+
   /// `end` is 0 for a message without a location.
   api::ScriptMessage located(std::string message, std::size_t begin, std::size_t end) const {
     const std::string_view all = text_.text();
@@ -189,7 +211,7 @@ class ScriptReporter {
 
   static constexpr std::size_t kMostMissing = 10;  // as many errors as the planner reports
 
-  const api::ScriptRequest& request_;
+  api::ScriptRequest request_;
   ScriptUse use_;
   sql::Script script_;
   sql::ScriptText text_;  // for line numbers

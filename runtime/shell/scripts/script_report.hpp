@@ -12,7 +12,12 @@
 namespace weir::shell {
 
 /// The values are the message kinds of script_process.hpp.
-enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M', Define = 'D', DropSlots = 'X' };
+enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M', Define = 'D', DropSlots = 'X', Suspend = 'S' };
+
+/// Options by which the catalog tells the planner the session's dialect, and the stored views that the job is to maintain itself, as
+/// links_text() writes them. They do not become options of the job.
+inline constexpr const char* kDialectOption = "weir.catalog.dialect";
+inline constexpr const char* kOwnViewsOption = "weir.catalog.views";
 
 /// Planning time is quadratic in the parallelism, since every task is connected to every receiver.
 inline constexpr std::uint32_t kMostShownParallelism = 1024;

@@ -127,6 +127,12 @@ Result<api::ScriptInfo, QueryError> ScriptServer::define(const api::ScriptReques
   return std::move(report->info);
 }
 
+Result<api::ScriptInfo, QueryError> ScriptServer::plan_suspension(const api::ScriptRequest& request) {
+  auto report = plan(request, ScriptUse::Suspend);
+  if (!report) return report.error();
+  return std::move(report->info);
+}
+
 Result<api::ScriptInfo, QueryError> ScriptServer::drop_slots(const api::ScriptRequest& request) {
   auto report = plan(request, ScriptUse::DropSlots);
   if (!report) return report.error();

@@ -25,6 +25,8 @@ class ScriptServer final : public ScriptService {
   Result<api::ScriptInfo, QueryError> define(const api::ScriptRequest& request);
   /// Takes the request that slot_removal.hpp describes.
   Result<api::ScriptInfo, QueryError> drop_slots(const api::ScriptRequest& request);
+  /// Takes the request that view_suspension.hpp describes.
+  Result<api::ScriptInfo, QueryError> plan_suspension(const api::ScriptRequest& request);
 
  private:
   static constexpr std::ptrdiff_t kPlannedAtOnce = 2;

@@ -46,11 +46,11 @@ class GroupPlanner {
     spec.windowing = windowing_;
     if (windowing_) spec.firing = bind_firing(*windowing_, binder_.settings(), location_);
     if (!windowing_ && !binder_.settings().batch) spec.time_to_live = binder_.settings().state_ttl;
-    spec.has_row_for_no_rows = binder_.settings().batch && spec.keys.empty() && !windowing_;
+    spec.has_row_for_no_rows = binder_.settings().aggregates_empty_input() && spec.keys.empty() && !windowing_;
     spec.at_end = binder_.settings().batch && !windowing_;
     RelationPtr groups = std::make_shared<GroupBy>(input_, spec, location_);
     const bool has_total = key_count() == 0 || (binder_.context().follows_postgres() && std::ranges::count(sets_, ColumnList()) > 0);
-    if (binder_.settings().batch && sets_.size() > 1 && has_total && !windowing_)
+    if (binder_.settings().aggregates_empty_input() && sets_.size() > 1 && has_total && !windowing_)
       groups = with_rows_for_no_rows(groups, with_values.relation);
     return values_over(groups, spec.keys);
   }
@@ -145,8 +145,9 @@ class GroupPlanner {
 
   /// Adds one result row per empty grouping set for the case that the input is empty.
   RelationPtr with_rows_for_no_rows(const RelationPtr& groups, const RelationPtr& rows) const {
-    const GroupBy::Spec count{
-        .calls = {aggregate_of(rows::AggregateKind::Count, {}, location_)}, .has_row_for_no_rows = true, .at_end = true};
+    const GroupBy::Spec count{.calls = {aggregate_of(rows::AggregateKind::Count, {}, location_)},
+                              .has_row_for_no_rows = true,
+                              .at_end = binder_.settings().batch};
     const RelationPtr counted = std::make_shared<GroupBy>(rows, count, location_);
     const RelationPtr none = filtered(counted, rows::equals(counted->column(0), rows::integer_of(0)), location_);
     const std::vector<std::string> names = mapped(groups->columns(), &Attribute::name);

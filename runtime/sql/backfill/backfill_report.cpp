@@ -7,6 +7,7 @@
 #include <weir/sql/backfill_graph.hpp>
 #include <weir/sql/edit_effects.hpp>
 #include <weir/sql/repeatability.hpp>
+#include <weir/sql/temporal_relation.hpp>
 
 namespace weir::sql {
 namespace {
@@ -90,7 +91,7 @@ class BackfillReporter {
     Items causes;
     for (const Relation* below : all) {
       if (const std::string deviation = deviation_of(*below); !deviation.empty()) add_caveat(deviation);
-      if (below->inputs().empty() && below->properties().append_only() && !is_timed) continue;
+      if ((below->inputs().empty() && below->properties().append_only() && !is_timed) || is_filter_by_clock(*below)) continue;
       for (const auto& [kind, cause] : below->describe().dependencies) {
         if (kind != Dependency::Kind::TimeToLive && kind != Dependency::Kind::Function) add_once(causes, cause);
       }

@@ -4,6 +4,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/sql/option_fingerprints.hpp>
 #include <weir/sql/repeatability.hpp>
+#include <weir/sql/suspended_view.hpp>
 #include <weir/sql/table_dataset.hpp>
 
 namespace weir::sql {
@@ -65,6 +66,7 @@ PlanDifference::PlanDifference(const ScriptVersion& old, const ScriptVersion& no
 }
 
 bool PlanDifference::keeps_state(const Relation& relation) const {
+  if (suspended_layout(relation) != nullptr) return true;
   const RelationFingerprint& wanted = now_.fingerprint(relation);
   const auto* scan = dynamic_cast<const Scan*>(&relation);
   return std::ranges::all_of(now_.states(relation), [&](NodeId node) {
@@ -96,6 +98,7 @@ void PlanDifference::find_incomplete(const std::vector<std::string>& names) {
   for (const Sink* sink : now_.sinks()) {
     const Sink* before = old_sink_of(*sink);
     if (before != nullptr && !correct.contains(before) && !is_append_log(*sink, before)) incomplete_.insert(sink);
+    if (suspended_layout(*sink) != nullptr) incomplete_.erase(sink);  // it is computed again when it resumes
   }
 }
 
@@ -120,6 +123,7 @@ bool PlanDifference::reads_only_new_tables(const Sink& sink) const {
 std::vector<PlanOutput> PlanDifference::outputs(const RelationSet& rebuilt, const RelationSet& computed) const {
   using enum PlanOutput::Action;
   const auto action_of = [&](const Sink& sink, const Sink* before) {
+    if (suspended_layout(sink) != nullptr) return Kept;
     if (before != nullptr && old_.fingerprint(*before).base == now_.fingerprint(sink).base && !reads_any_of(sink, rebuilt)) return Kept;
     const bool is_log = is_append_log(sink, before);
     if ((before == nullptr || is_log) && reads_only_new_tables(sink) && !reads_any_of(sink, computed)) return Starts;

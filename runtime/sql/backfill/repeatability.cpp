@@ -7,6 +7,8 @@
 #include <weir/sql/determinism.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/join.hpp>
+#include <weir/sql/suspended_view.hpp>
+#include <weir/sql/temporal_relation.hpp>
 #include <weir/sql/union_all.hpp>
 
 namespace weir::sql {
@@ -35,6 +37,8 @@ bool needs_key_order(const Relation& relation) {
 }
 
 void require_repeatable(const Relation& relation) {
+  if (is_filter_by_clock(relation)) return;
+  if (suspended_layout(relation) != nullptr) throw BackfillObstacle("the view is suspended; resume it with ALTER MATERIALIZED VIEW");
   if (const auto* join = dynamic_cast<const Join*>(&relation); join != nullptr && join->plan().strategy == JoinPlan::Strategy::Lookup)
     throw BackfillObstacle("a lookup join would find the present rows of its table instead of the earlier ones");
   for (const auto& [kind, cause] : relation.describe().dependencies) {

@@ -8,6 +8,7 @@
 #include <weir/sql/join.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/star_relation.hpp>
+#include <weir/sql/temporal_relation.hpp>
 
 namespace weir::sql {
 
@@ -88,6 +89,7 @@ bool ScriptVersion::uses_watermark(const Relation& relation) const {
     return plan.strategy != JoinPlan::Strategy::Lookup;
   }
   if (dynamic_cast<const StarJoin*>(&relation) != nullptr || dynamic_cast<const SharedIndex*>(&relation) != nullptr) return false;
+  if (is_filter_by_clock(relation)) return false;
   const auto is_time = [](const Attribute& column) { return column.time == TimeKind::Event || column.window || column.after_watermark_ms; };
   return std::ranges::any_of(relation.inputs(), [&](const RelationPtr& input) { return std::ranges::any_of(input->columns(), is_time); });
 }

@@ -211,8 +211,7 @@ std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBi
   return std::make_shared<Sink>(bind_on_conflict(insert.argument, rows, *table, binder.settings()), table, location);
 }
 
-std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, QueryBinder& binder) {
-  const RelationPtr rows = binder.bind_view(view);
+std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, const RelationPtr& rows) {
   rows::TableSpec spec{.name = view->name.text, .columns = {}};
   for (const Attribute& column : rows->columns()) {
     if (column.time == TimeKind::Processing) {

@@ -11,7 +11,7 @@ namespace weir::sql {
 std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBinder& binder, const NamedRelations& named);
 
 /// Creates the sink that stores the rows of a materialized view.
-std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, QueryBinder& binder);
+std::shared_ptr<const Sink> bind_materialized_view(const CatalogEntryPtr& view, const RelationPtr& rows);
 
 /// Creates the sink of a bare SELECT, whose rows go to the connector 'print'.
 std::shared_ptr<const Sink> bind_printed(const RelationPtr& rows, const Location& location, const ScriptSettings& settings,

@@ -96,6 +96,7 @@ struct JobPlanner::Parts {
   WholeTransactions whole_transactions = WholeTransactions::Auto;
   std::vector<PlannedMirror> mirrors = {};
   std::map<std::string, std::uint64_t> functions = {};
+  NamedRelations::Known stored_views = {};
 
   void record_functions(const Catalog& catalog) {
     if (catalog.user_functions() != nullptr) functions = catalog.user_functions()->definitions();
@@ -173,7 +174,7 @@ void JobPlanner::add_printed(const RelationPtr& rows, const ScriptSettings& sett
   parts_->add(bind_printed(rows, rows->location(), settings, parts_->connectors), settings);
 }
 
-void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings) {
+std::vector<DescribedColumn> JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings) {
   const auto has_its_name = [&](const auto& sink) {
     const auto& written = dynamic_cast<const Sink&>(*sink);
     return written.table().is_view && written.name() == view->name.text;
@@ -181,10 +182,16 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, c
   if (std::ranges::any_of(parts_->plan.sinks, has_its_name)) {
     throw SqlError(view->name.location, "the job already has a materialized view '" + view->name.text + "'");
   }
-  NamedRelations named(parts_->connectors, parts_->plan.owners);
+  NamedRelations named(parts_->connectors, parts_->plan.owners, &parts_->stored_views);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_location(view->name.location, [&] { return bind_materialized_view(view, binder); }), settings);
+  const RelationPtr rows = at_location(view->name.location, [&] { return binder.bind_view(view); });
+  add_view(view, rows, settings);
   parts_->record_functions(catalog);
+  return described_columns(*rows);
+}
+
+void JobPlanner::add_view(const CatalogEntryPtr& view, const RelationPtr& rows, const ScriptSettings& settings) {
+  parts_->add(bind_materialized_view(view, rows), settings);
 }
 
 void JobPlanner::add_mirror(PlannedMirror mirror, const ScriptSettings& settings) {
@@ -194,6 +201,8 @@ void JobPlanner::add_mirror(PlannedMirror mirror, const ScriptSettings& settings
   parts_->notices.insert(parts_->notices.end(), mirror.notices.begin(), mirror.notices.end());
   parts_->mirrors.push_back(std::move(mirror));
 }
+
+const rows::TableConnectors& JobPlanner::connectors() const { return parts_->connectors; }
 
 bool JobPlanner::empty() const { return parts_->plan.sinks.empty() && parts_->mirrors.empty(); }
 

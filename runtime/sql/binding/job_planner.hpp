@@ -73,10 +73,13 @@ class JobPlanner {
   void add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings);
   /// The same for a query that is already bound.
   void add_printed(const std::shared_ptr<const Relation>& rows, const ScriptSettings& settings);
-  /// Adds a materialized view, whose rows the job stores.
-  void add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings);
+  /// Adds a materialized view, whose rows the job stores. Returns its columns.
+  std::vector<DescribedColumn> add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings);
+  /// The same for a view that is already bound.
+  void add_view(const CatalogEntryPtr& view, const std::shared_ptr<const Relation>& rows, const ScriptSettings& settings);
   /// Adds a CREATE DATABASE ... AS DATABASE; see mirror_statement.hpp.
   void add_mirror(PlannedMirror mirror, const ScriptSettings& settings);
+  const rows::TableConnectors& connectors() const;
   bool empty() const;
   /// Returns true if all sources of the added statements are bounded.
   bool bounded() const;

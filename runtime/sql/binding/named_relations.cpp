@@ -6,6 +6,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/scope.hpp>
+#include <weir/sql/stored_view.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/tables/dead_letters.hpp>
 
@@ -128,6 +129,14 @@ std::string scanned_identity(const ScannedTable& table) {
   return text + (table.never_late ? " punctual" : "");
 }
 
+/// The expressions of a table's definition follow Flink, whatever the dialect of its reader.
+ExpressionContext context_of_definition(ExpressionContext context, const ScriptSettings& settings) {
+  if (!settings.given.contains("overflow")) context.session.overflow_fails = false;
+  context.dialect = Dialect::Script;
+  context.postgres = nullptr;
+  return context;
+}
+
 /// Fills in the table's paths and fields, and returns each stored column with its declared type.
 Expressions add_stored_columns(ScannedTable& table, const Location& location, const ExpressionContext& context) {
   Expressions stored;
@@ -212,8 +221,9 @@ OpenTable NamedRelations::open(const Use& use, const ExpressionContext& context)
   }
 }
 
-RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) {
+RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings, const ExpressionContext& of_reader) {
   if (use.hints.empty() && known_.contains(use.table)) return known_.at(use.table);
+  const ExpressionContext context = context_of_definition(of_reader, settings);
   const auto table = std::make_shared<ScannedTable>(ScannedTable{open(use, context), {}});
   try {
     table->reading = table->table.connected.reading();
@@ -261,13 +271,14 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
 }
 
 RelationPtr NamedRelations::view(const CatalogEntryPtr& view) const {
-  const auto found = known_.find(view);
-  return found == known_.end() ? nullptr : found->second;
+  const Known& known = is_stored_materialized_view(*view) ? stored_views_ : known_;
+  const auto found = known.find(view);
+  return found == known.end() ? nullptr : found->second;
 }
 
 void NamedRelations::add_view(const CatalogEntryPtr& view, const RelationPtr& relation) {
   claim(owners_, relation, view->short_name());
-  known_[view] = relation;
+  (is_stored_materialized_view(*view) ? stored_views_ : known_)[view] = relation;
 }
 
 }  // namespace weir::sql

@@ -26,8 +26,16 @@ rows::TableSpec describe_table(const CatalogEntry& table, const rows::Session& s
 
 class NamedRelations {
  public:
-  /// Both arguments must outlive this object.
-  NamedRelations(const rows::TableConnectors& connectors, Owners& owners) : connectors_(connectors), owners_(owners) {}
+  using Known = std::map<CatalogEntryPtr, RelationPtr>;
+
+  /// The arguments must outlive this object. A stored materialized view has its own settings, so statements can share `stored_views`.
+  NamedRelations(const rows::TableConnectors& connectors, Owners& owners, Known* stored_views = nullptr)
+      : connectors_(connectors), owners_(owners), stored_views_(stored_views != nullptr ? *stored_views : known_) {}
+  NamedRelations(const NamedRelations&) = delete;
+  NamedRelations& operator=(const NamedRelations&) = delete;
+
+  /// Returns the relations for a part of the statement that has other settings.
+  NamedRelations nested() const { return {connectors_, owners_, &stored_views_}; }
 
   const rows::TableConnectors& connectors() const { return connectors_; }
 
@@ -38,7 +46,7 @@ class NamedRelations {
   };
   OpenTable open(const Use& use, const ExpressionContext& context) const;
   /// Returns a Calc with the table's columns over a Scan.
-  RelationPtr table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context);
+  RelationPtr table(const Use& use, const ScriptSettings& settings, const ExpressionContext& of_reader);
 
   /// Returns null if the view has not been added.
   RelationPtr view(const CatalogEntryPtr& view) const;
@@ -47,7 +55,8 @@ class NamedRelations {
  private:
   const rows::TableConnectors& connectors_;
   Owners& owners_;
-  std::map<CatalogEntryPtr, RelationPtr> known_;  // tables without hints, and views
+  Known known_;  // tables without hints, and views
+  Known& stored_views_;
 };
 
 }  // namespace weir::sql

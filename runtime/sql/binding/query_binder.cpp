@@ -6,6 +6,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/clock_conditions.hpp>
 #include <weir/sql/named_relations.hpp>
 #include <weir/sql/postgres_casts.hpp>
 #include <weir/sql/postgres_functions.hpp>
@@ -13,6 +14,7 @@
 #include <weir/sql/postgres_queries.hpp>
 #include <weir/sql/recursive_query.hpp>
 #include <weir/sql/select_binder.hpp>
+#include <weir/sql/stored_view.hpp>
 #include <weir/sql/time_travel.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/unnest.hpp>
@@ -143,7 +145,9 @@ Expression QueryBinder::bind(const syntax::Expr& expression, Block& block, std::
 
 Expression QueryBinder::bind_condition(const syntax::Expr& expression, Block& block, std::string_view clause) {
   BlockScope scope(*this, block, {clause});
-  return sql::bind_condition(expression, scope, context_, clause);
+  Expression condition = sql::bind_condition(expression, scope, context_, clause);
+  refuse_clock_condition(condition, settings_, expression.location);
+  return condition;
 }
 
 RelationPtr QueryBinder::bind_query(const syntax::Query& query) {
@@ -348,8 +352,11 @@ Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
   if (entry != nullptr) relation = is_table ? named_.table({entry, hints, location}, settings_, context_) : bind_view(entry);
   Block block = named_block(from, relation, outer);
   if (!from.alias.text.empty()) return block;
-  const std::vector<std::string> table = entry == nullptr ? mapped(from.path, &syntax::Name::text)
-                                                          : std::vector{entry->database.catalog, entry->database.name, entry->name.text};
+  std::vector<std::string> table = mapped(from.path, &syntax::Name::text);
+  if (entry != nullptr) {
+    const Database database = entry->stored && context_.dialect != Dialect::Script ? entry->written_in : entry->database;
+    table = {database.catalog, database.name, entry->name.text};
+  }
   for (NamedColumn& column : block.scope.columns) column.table = table;
   return block;
 }
@@ -370,6 +377,8 @@ RelationPtr QueryBinder::find_with(const syntax::Path& path) {
 
 RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
   if (RelationPtr known = named_.view(view)) return known;
+  if (is_stored_materialized_view(*view)) return bind_stored_view(view, named_, context_);
+  const ScopedValue in_view(view_query_, view->query.get());
   const ScopedValue<With*> without_with(with_, nullptr);
   const ScopedValue in_its_database(context_.database, view->written_in);
   RelationPtr relation = as_relation(bind_any(*view->query, nullptr), view->column_names, view->name.location);

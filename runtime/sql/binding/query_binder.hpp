@@ -117,6 +117,7 @@ class QueryBinder {
   NamedRelations& named_;
   ExpressionContext context_;
   const syntax::Query* outermost_ = nullptr;
+  const syntax::Query* view_query_ = nullptr;  // of the innermost view that is being bound
   int rebindings_ = 0;
   With* with_ = nullptr;  // the innermost WITH clause in scope
 };

@@ -7,6 +7,7 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/clock_conditions.hpp>
 #include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_queries.hpp>
 #include <weir/sql/postgres_rewrites.hpp>
@@ -143,9 +144,10 @@ void SelectBinder::filter(const Conjuncts& conjuncts, const ClauseRules& rules) 
 void SelectBinder::apply(const Expression& condition, const Location& location) {
   Expressions own;
   for (const Expression& conjunct : rows::conjuncts_of(rows::simplify_condition(condition))) {
+    if (has_outer_columns(conjunct)) refuse_clock_condition(conjunct, binder_.settings(), location);
     (has_outer_columns(conjunct) ? correlation_.waiting() : own).push_back(conjunct);
   }
-  block_.relation = filtered(block_.relation, rows::all_of(std::move(own)), location);
+  block_.relation = bind_filter(binder_, block_.relation, own, location);
 }
 
 std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
@@ -220,6 +222,8 @@ void SelectBinder::bind_items() {
     result_.tables.push_back(value.kind == syntax::Expr::Kind::Name && value.path.size() == 2 ? value.path.front().text : "");
   }
   if (!follows_postgres) make_names_unique(result_.names);
+  if (binder_.settings().filters_follow_clock() && std::ranges::any_of(result_.values, reads_clock))
+    binder_.notice(query_.location, "the select list reads the clock once for each row, so its values do not change as time passes");
 }
 
 /// Expands `*`, `table.*`, or `row.*` for a column of the type ROW.

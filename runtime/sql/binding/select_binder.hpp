@@ -47,9 +47,11 @@ class SelectBinder {
   void bind_where();
   void filter(const Conjuncts& conjuncts, const ClauseRules& rules);
   void apply(const Expression& condition, const Location& location);
-  /// As in Flink, ORDER BY without a limit has an effect only in the outermost query. PostgreSQL also sorts a subquery in FROM.
+  /// As in Flink, ORDER BY without a limit has an effect only in the outermost query. PostgreSQL also sorts a subquery in FROM. In a
+  /// stream that is refused, unless the order only serves DISTINCT ON or is that of a view.
   bool has_order() const {
-    const bool sorts = binder_.outermost_ == &query_ || (outer_ == nullptr && binder_.context().follows_postgres());
+    const bool may_matter = binder_.settings().batch || (binder_.view_query_ != &query_ && !query_.qualify);
+    const bool sorts = binder_.outermost_ == &query_ || (outer_ == nullptr && binder_.context().follows_postgres() && may_matter);
     return (!query_.order_by.empty() && sorts) || query_.limit || query_.offset;
   }
   /// Returns the expressions of the select list, QUALIFY and ORDER BY.

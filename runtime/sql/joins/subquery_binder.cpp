@@ -142,7 +142,7 @@ class SubqueryBinder {
     const bool is_single =
         !subquery_.values_of_no_rows.empty() || subquery_.relation->properties().is_unique(plan_join(clause).key_columns(kRightSide));
     clause.single_match = !is_single;
-    const bool has_row_for_no_rows = !clause.condition.is_true() || binder_.settings().batch;
+    const bool has_row_for_no_rows = !clause.condition.is_true() || binder_.settings().aggregates_empty_input();
     const Expressions values =
         values_of_left_join(clause, subquery_.values, has_row_for_no_rows ? subquery_.values_of_no_rows : Expressions());
     block_.relation = joined(std::move(clause));

@@ -11,6 +11,7 @@
 #include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/partitions.hpp>
+#include <weir/sql/suspended_view.hpp>
 
 namespace weir::sql {
 namespace {
@@ -121,17 +122,25 @@ RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) cons
 }
 
 /// The state's name records the columns and the partitioning, since retractions can only be applied to rows of the same form.
-RowStream Sink::build_view(GraphBuilder& builder) const {
+ViewLayout Sink::view_layout(const RowStream& rows) const {
+  if (const ViewLayout* recorded = suspended_layout(*this)) return *recorded;
   const ColumnList all = first_columns(input().width());
-  const RowInput in = grouped_by(builder.stream_of(input()), all);
-  std::string table = "rows of " + input().text_of(all) + " as";
-  for (const rows::Field& field : table_->fields) table += " " + rows::to_text(field.type.or_null());
-  table = shortened(table + ", dealt by " + identity_of(in.partitioned_by), kLongestViewState);
-  std::ranges::replace(table, '/', ':');
+  ViewLayout layout{grouped_by(rows, all).partitioned_by, "rows of " + input().text_of(all) + " as"};
+  for (const rows::Field& field : table_->fields) layout.table += " " + rows::to_text(field.type.or_null());
+  layout.table = shortened(layout.table + ", dealt by " + identity_of(layout.partitioned_by), kLongestViewState);
+  std::ranges::replace(layout.table, '/', ':');
+  return layout;
+}
+
+RowStream Sink::build_view(GraphBuilder& builder) const {
+  const RowStream stream = builder.stream_of(input());
+  ViewLayout layout = view_layout(stream);
+  const RowInput in = suspended_layout(*this) != nullptr ? partitioned_by(stream, layout.partitioned_by)
+                                                         : grouped_by(stream, first_columns(input().width()));
   GraphNode node;
   node.name = std::string(kViewPrefix) + name();
   node.kind = GraphNode::Kind::Sink;
-  node.make = rows::view_rows({name(), std::move(table), table_->fields, in.partitioned_by});
+  node.make = rows::view_rows({name(), std::move(layout.table), table_->fields, in.partitioned_by});
   return builder.add(std::move(node), {in}, nullptr);
 }
 

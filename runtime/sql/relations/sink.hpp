@@ -14,6 +14,8 @@
 
 namespace weir::sql {
 
+struct ViewLayout;
+
 struct WrittenTable {
   OpenTable table;
   rows::SinkProperties writing;
@@ -36,6 +38,8 @@ class Sink final : public Relation {
   const WrittenTable& table() const { return *table_; }
   /// Returns the key by which upserts without retractions are sufficient for the table, if there is one.
   std::optional<ColumnList> upsert_key() const;
+  /// For a materialized view: returns how it stores the stream of its input.
+  ViewLayout view_layout(const RowStream& rows) const;
 
   /// Unique for each statement, since two statements that write the same rows must write them twice.
   std::string identity() const override;

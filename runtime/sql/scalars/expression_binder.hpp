@@ -37,7 +37,7 @@ struct ExpressionContext {
   Database database = {};            // the database in which those functions are searched
   std::vector<Notice>* notices = nullptr;
   Dialect dialect = Dialect::Script;
-  PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
+  PostgresContext* postgres = nullptr;  // only for a query or a view of the PostgreSQL port
 
   /// Returns true on the PostgreSQL port, unless the session has the legacy dialect.
   bool follows_postgres() const;

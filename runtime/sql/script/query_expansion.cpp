@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include <weir/sql/stored_view.hpp>
+
 namespace weir::sql {
 namespace {
 
@@ -171,6 +173,7 @@ class ExpansionWalk {
     Extent extent{.uses = entry->kind == CatalogEntry::Kind::Table ? 1U : 0U};
     add(extent, entry->query);
     add(extent, entry->body);
+    if (is_stored_materialized_view(*entry)) extent.uses = 1;  // it is bound once for all its readers
     named_ = std::move(outer_named);
     database_ = std::move(outer_database);
     open_.erase(entry.get());

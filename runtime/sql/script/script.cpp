@@ -15,6 +15,7 @@
 #include <weir/sql/query_expansion.hpp>
 #include <weir/sql/script_diagnosis.hpp>
 #include <weir/sql/stand_in.hpp>
+#include <weir/sql/stored_view.hpp>
 #include <weir/sql/table_dataset.hpp>
 #include <weir/sql/table_locations.hpp>
 #include <weir/sql/user_functions.hpp>
@@ -117,6 +118,7 @@ class ScriptPlanner {
       case StatementKind::Select:
       case StatementKind::Insert:
       case StatementKind::StatementSet: return add_to_job(statement);
+      case StatementKind::ExecuteView: return execute_view(statement);
       case StatementKind::Explain: return explain(statement.statements[0]);
       case StatementKind::Set: return set(statement);
       case StatementKind::Reset: return reset(statement.argument.text);
@@ -177,6 +179,14 @@ class ScriptPlanner {
       views_.push_back({.kind = CatalogObject::Kind::MaterializedView, .name = view->name.text, .columns = columns});
     }
     read_.merge(read);
+    job_settings_ = settings_;
+  }
+
+  void execute_view(const syntax::Statement& statement) {
+    if (job_->empty()) job_location_ = statement.location;
+    AddedView added = add_stored_view(statement.name.front(), catalog(), *job_);
+    for (const CatalogEntryPtr& table : added.tables) add_dataset(*table);
+    views_.push_back(std::move(added.object));
     job_settings_ = settings_;
   }
 

@@ -56,11 +56,17 @@ struct ScriptSettings {
   std::optional<PublishAfter> publish_after = {};          // weir.checkpointing.publish-after
   std::map<std::string, std::string> storage = {};         // s3.* and hdfs.*, as StorageSettings
 
-  Dialect dialect = Dialect::Script;    // no SET changes it
-  PostgresContext* postgres = nullptr;  // only for a query of the PostgreSQL port
+  Dialect dialect = Dialect::Script;          // no SET changes it
+  PostgresContext* postgres = nullptr;        // only while a query or a view of the PostgreSQL port is bound
+  std::optional<bool> temporal_filters = {};  // weir.temporal-filters
 
   /// Every setting that was made, including those without a member above.
   std::map<std::string, std::string> given = {};
+
+  /// Whether an aggregate without GROUP BY has a row for empty input. In Flink's streaming mode it has none.
+  bool aggregates_empty_input() const { return batch || dialect != Dialect::Script; }
+  /// Whether a condition on the current time is evaluated again as time passes.
+  bool filters_follow_clock() const { return !batch && temporal_filters.value_or(dialect != Dialect::Script); }
 };
 
 /// Throws SqlError for a misspelt key of Weir's own, for an unsupported setting that would change results, and for an invalid value. A key

@@ -5,15 +5,19 @@
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
 #include <weir/sql/catalog_editor.hpp>
+#include <weir/sql/clock_conditions.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/grammar.hpp>
 #include <weir/sql/missing_functions.hpp>
 #include <weir/sql/parser.hpp>
+#include <weir/sql/query_expansion.hpp>
+#include <weir/sql/stored_view.hpp>
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/table_problems.hpp>
 #include <weir/sql/type_names.hpp>
 #include <weir/sql/upgrade_settings.hpp>
 #include <weir/sql/user_functions.hpp>
+#include <weir/sql/view_definition.hpp>
 #include <weir/sql/view_source.hpp>
 
 namespace weir::sql {
@@ -21,33 +25,13 @@ namespace {
 
 constexpr std::size_t kLongestStoredName = 200;  // bytes, as for the name of a job
 
-/// What follows MATERIALIZED VIEW.
-void parse_stored_view(TokenCursor& cursor, syntax::Statement& view) {
-  view.kind = syntax::Statement::Kind::CreateView;
-  view.object = syntax::Statement::Object::View;
-  view.materialized = true;
-  view.if_exists = cursor.skip(view.must_replace ? "IF EXISTS" : "IF NOT EXISTS");
-  view.name = cursor.path("a name");
-  if (cursor.at("RENAME")) cursor.refuse("renaming a materialized view; create a view of the new name that selects from it");
-  if (view.must_replace && cursor.accept("REFRESH")) return;
-  if (view.must_replace && cursor.accept("SET")) {
-    view.table.options = syntax::parse_options(cursor);
-    return;
-  }
-  if (cursor.at("(")) view.columns = cursor.names("a column name");
-  if (cursor.skip("COMMENT")) view.table.comment = cursor.text("a comment").text;
-  if (cursor.accept("WITH")) view.table.options = syntax::parse_options(cursor);
-  cursor.expect("AS");
-  view.query = syntax::parse_query(cursor);
-}
-
 /// An ALTER has `must_replace` set.
 syntax::Statement parse_definition(ScriptText& text, const Placeholders& placeholders) {
   TokenCursor cursor(tokens_of(text, placeholders));
   syntax::Statement statement{.location = cursor.location()};
   statement.must_replace = cursor.one_of({"CREATE", "ALTER"}) == "ALTER";
   const bool replaces = statement.must_replace || cursor.skip("OR REPLACE");
-  if (cursor.skip("MATERIALIZED VIEW")) parse_stored_view(cursor, statement);
+  if (cursor.skip("MATERIALIZED VIEW")) parse_view_header(cursor, statement);
   else if (!statement.must_replace || cursor.at("FUNCTION")) syntax::parse_create(cursor, statement);
   else syntax::parse_alter(cursor, statement);
   if (!cursor.at(Token::Kind::End)) cursor.expect(";");
@@ -76,6 +60,12 @@ void check_storable(const syntax::Statement& statement, ScriptText& text) {
                    "Weir does not support CREATE TABLE ... AS here; create a materialized view, or a table and INSERT INTO it");
   if (statement.object == syntax::Statement::Object::Function && is_built_in_function(in_capitals(name.text)))
     throw SqlError(sqlstate::kDuplicateFunction, name.location, "there is already a built-in function '" + name.text + "'");
+}
+
+SqlError bounded_input(const syntax::Name& view) {
+  return {view.location,
+          "the view's input is bounded, so its job would end and its rows would be lost; read an unbounded table, such as a directory "
+          "with 'source.monitor-interval'"};
 }
 
 /// Returns the stored views whose text contains the object's name, or that of another such view or function. They include its dependents.
@@ -119,29 +109,29 @@ struct DefinitionTrial {
 
 class DefinitionPlanner {
  public:
-  DefinitionPlanner(const Script& script, const rows::TableConnectors& connectors)
-      : script_(script), connectors_(connectors), objects_(script.stored_objects()) {}
+  DefinitionPlanner(const Script& script, const rows::TableConnectors& connectors, const DefinitionOptions& options)
+      : script_(script), connectors_(connectors), options_(options), objects_(script.stored_objects()) {}
 
-  DefinitionPlan run(const StoreCode& store_code) {
+  DefinitionPlan run() {
     ScriptText& text = texts_.emplace_back(script_.name, script_.text);
     syntax::Statement statement = parse_definition(text, {});
     check_storable(statement, text);
     const CatalogObject* old = written_.stored.object(object_defined_by(statement).kind, statement.name[0].text);
     if (!applies(statement, old)) return plan_;
     if (old != nullptr) statement.name[0].text = plan_.replaces = old->name;
-    if (statement.materialized) complete_view(statement, old);
+    if (statement.materialized) return plan_view(std::move(statement), old);
     if (statement.object == syntax::Statement::Object::Function) {
-      for (syntax::Name& file : statement.columns) file.text = store_code(file.text);
+      for (syntax::Name& file : statement.columns) file.text = options_.store_code(file.text);
     }
     statement.if_exists = statement.or_replace = statement.must_replace = false;
     const syntax::Statement create = create_statement(statement);
     written_.stored.scan(text, {});
     CatalogObject object = object_defined_by(create);
     object.definition = text_of(create);
-    const CatalogLinks links = create.materialized ? CatalogLinks{.defines = {object}} : links_of(object);
-    if (old != nullptr && !create.materialized) check_dependents(links.defines[0]);
+    const CatalogLinks links = links_of(object);
+    if (const std::string problem = old != nullptr ? broken_dependent(links.defines[0]) : ""; !problem.empty())
+      throw Failure(problem, sqlstate::kDependentObjects);
     plan_.links = links_text(links);
-    if (create.materialized) plan_.script = script_of_view(create);
     return plan_;
   }
 
@@ -164,31 +154,100 @@ class DefinitionPlanner {
                    old->label() + " belongs to the script of job " + std::to_string(old->job) + "; change it with 'weir upgrade'");
   }
 
+  /// A new query has the session's dialect. If it is invalid in that dialect, it may still be valid in Flink's.
+  DefinitionPlan plan_view(syntax::Statement view, const CatalogObject* old) {
+    const bool chooses_dialect = !view.argument.text.empty() && setting_of(view.table.options, kDialectSetting).empty();
+    complete_view(view, old);
+    if (options_.dialect.empty()) return plan_view_as_script(std::move(view));
+    if (chooses_dialect) assign_setting(view.table.options, {{kDialectSetting}, {options_.dialect}});
+    try {
+      return plan_dataflow_view(view);
+    } catch (const SqlError& error) {
+      if (!chooses_dialect || error.is(kNotMaintainable)) throw;
+      assign_setting(view.table.options, {{kDialectSetting}, {kFlinkDialect}});
+      plan_.notices.push_back("the view follows Flink's rules, because its query is not valid in this session: " + error.message());
+      try {
+        return plan_dataflow_view(view);
+      } catch (const SqlError&) {
+        throw error;
+      }
+    }
+  }
+
   /// An ALTER keeps what it does not mention. A CREATE records the session's time zone, so that later sessions do not change it.
   void complete_view(syntax::Statement& view, const CatalogObject* old) {
     syntax::Statement base;
-    if (view.must_replace) base = parse_definition(texts_.emplace_back("<stored view>", old->definition), no_placeholder);
+    if (view.must_replace) base = parse_view_header(texts_.emplace_back("<stored view>", old->definition));
     else if (script_.time_zone != "UTC") base.table.options.push_back({{"table.local-time-zone"}, {script_.time_zone}});
     for (const syntax::Option& option : view.table.options) {
       plan_.settings[option.key.text] = option.value.text;
-      if (is_upgrade_setting(option.key.text)) continue;
-      std::erase_if(base.table.options, [&](const syntax::Option& kept) { return kept.key.text == option.key.text; });
-      base.table.options.push_back(option);
+      if (!is_upgrade_setting(option.key.text)) assign_setting(base.table.options, option);
     }
     view.table.options = base.table.options;
-    for (const syntax::Option& option : view.table.options) apply_setting(written_.settings, option);
     if (view.table.comment.empty()) view.table.comment = base.table.comment;
-    if (!view.query) view.columns = base.columns;
-    if (!view.query) view.query = base.query;
+    if (view.argument.text.empty()) {
+      view.columns = base.columns;
+      view.argument = base.argument;
+    } else if (options_.dialect.empty()) {
+      view.argument.text = canonical_query(view.argument.text);
+    }
+    view.if_exists = view.or_replace = view.must_replace = false;
+  }
+
+  /// Returns the query as releases up to 0.21 store it.
+  std::string canonical_query(const std::string& query) {
+    TokenCursor cursor(tokens_of(texts_.emplace_back(script_.name, query), {}));
+    const std::string text = text_of(*syntax::parse_query(cursor));
+    if (!cursor.at(Token::Kind::End)) cursor.expect(";");
+    return text;
+  }
+
+  /// Binds the view in a trial of its own, and returns its object.
+  CatalogObject bind_view(const syntax::Statement& view) {
+    DefinitionTrial trial([this] { return objects_; }, script_, connectors_);
+    trial.settings = script_settings_of(view.table.options);
+    const auto entry = std::make_shared<const CatalogEntry>(entry_of_view(view, texts_, script_.name));
+    ScriptText& query = texts_.back();
+    const std::vector<CatalogEntryPtr> tables = check_expansion(*entry->query, trial.editor.catalog());
+    CatalogObject object = object_defined_by(view);
+    object.definition = text_of_view(view);
+    object.columns = catalog_columns(trial.planner.add_view(entry, trial.editor.catalog(), trial.settings));
+    if (trial.planner.bounded()) throw bounded_input(view.name[0]);
+    trial.stored.scan(query, placeholders_of_view(view.table.options));
+    if (!options_.dialect.empty() && joins_dataflow(view.table.options)) record_inputs(object, "", trial.editor.catalog(), trial.planner);
+    for (const Notice& notice : trial.planner.take_notices()) {
+      if (notice.location.script == &query) plan_.query_notices.push_back(notice.message);
+    }
+    plan_.reads_topic = std::ranges::any_of(
+        tables, [](const CatalogEntryPtr& table) { return setting_of(table->table.options, "connector").ends_with("kafka"); });
+    return object;
+  }
+
+  DefinitionPlan plan_dataflow_view(const syntax::Statement& view) {
+    const CatalogObject object = bind_view(view);
+    if (!plan_.replaces.empty()) plan_.broken_dependent = broken_dependent(object);
+    plan_.links = links_text(CatalogLinks{.defines = {object}});
+    plan_.script = job_settings_text(view.table.options);
+    return plan_;
+  }
+
+  DefinitionPlan plan_view_as_script(syntax::Statement view) {
+    for (const char* key : {kDialectSetting, kDataflowSetting}) {
+      if (!setting_of(view.table.options, key).empty())
+        throw SqlError(view.location, "the setting '" + std::string(key) + "' requires that all nodes are up and run Weir 0.22 or later");
+    }
+    plan_.links = links_text(CatalogLinks{.defines = {bind_view(view)}});
+    for (const syntax::Option& option : std::exchange(view.table.options, {})) plan_.script += "SET " + text_of(option) + ";\n";
+    plan_.script += text_of_view(view) + ";\n";
+    return plan_;
   }
 
   /// Returns the CREATE that gives the same object as the statement, without LIKE and without an earlier definition.
   syntax::Statement create_statement(const syntax::Statement& statement) {
     using Kind = syntax::Statement::Kind;
     const CatalogEntryPtr entry = written_.apply(statement);
-    if (statement.materialized) require_unbounded(entry);
     if (!entry->files.empty()) try_to_load(*entry);
-    if (statement.materialized || !entry->is_relation()) return statement;
+    if (!entry->is_relation()) return statement;
     syntax::Statement create{.kind = entry->query ? Kind::CreateView : Kind::CreateTable,
                              .object = statement.object,
                              .name = {entry->name},
@@ -208,14 +267,6 @@ class DefinitionPlanner {
     } catch (const Failure& failure) {
       plan_.notices.push_back(std::string("the function cannot be loaded from its own files alone: ") + failure.what());
     }
-  }
-
-  void require_unbounded(const CatalogEntryPtr& view) {
-    written_.planner.add_view(view, written_.editor.catalog(), {});
-    if (!written_.planner.bounded()) return;
-    throw SqlError(view->name.location,
-                   "the view's input is bounded, so its job would end and its rows would be lost; read an unbounded table, such as a "
-                   "directory with 'source.monitor-interval'");
   }
 
   void check_table(const syntax::Statement& create) const {
@@ -251,26 +302,35 @@ class DefinitionPlanner {
   }
 
   /// The replicated state compares only columns, but a view can also need a watermark, a key, or the result type of a function. Cycles and
-  /// new names are left to that state.
-  void check_dependents(const CatalogObject& changed) {
-    if (changed.name != plan_.replaces || std::ranges::count(stored_.stored.used_objects(), changed.key(), &CatalogObject::key) > 0) return;
+  /// new names are left to that state, and so are the views that read a materialized view from another job. Returns the error, if any.
+  std::string broken_dependent(const CatalogObject& changed) {
+    if (changed.name != plan_.replaces || std::ranges::count(stored_.stored.used_objects(), changed.key(), &CatalogObject::key) > 0)
+      return "";
     std::vector<CatalogObject> objects = objects_;
     *std::ranges::find(objects, changed.key(), &CatalogObject::key) = changed;
     DefinitionTrial before([this] { return objects_; }, script_, connectors_);
     DefinitionTrial after([&] { return objects; }, script_, connectors_);
     for (const CatalogObject* view : views_mentioning(changed, objects_)) {
+      const bool is_local = view->kind == CatalogObject::Kind::MaterializedView && view->job == 0;
+      if (changed.kind == CatalogObject::Kind::MaterializedView && !is_local) continue;
       const std::string problem = problem_of(*view, after);
       if (!problem.empty() && problem_of(*view, before).empty())
-        throw Failure(changed.label() + " is used by " + view->label() + ", which the change would break: " + problem,
-                      sqlstate::kDependentObjects);
+        return changed.label() + " is used by " + view->label() + ", which the change would break: " + problem;
     }
+    return "";
   }
 
   /// Returns an empty string if the view binds. A materialized view may get other types, since its job keeps the old definitions.
   std::string problem_of(const CatalogObject& view, DefinitionTrial& trial) try {
-    const syntax::Statement create = parse_definition(texts_.emplace_back("<stored view>", view.definition), no_placeholder);
+    ScriptText& text = texts_.emplace_back("<stored view>", view.definition);
+    if (view.kind == CatalogObject::Kind::MaterializedView) {
+      const auto entry = std::make_shared<const CatalogEntry>(entry_of_view(parse_view_header(text), texts_, text.name()));
+      check_expansion(*entry->query, trial.editor.catalog());
+      trial.planner.add_view(entry, trial.editor.catalog(), {});
+      return "";
+    }
+    const syntax::Statement create = parse_definition(text, no_placeholder);
     const std::vector<DescribedColumn> columns = trial.planner.columns_of(*create.query, trial.editor.catalog(), {});
-    if (create.materialized) return "";
     const rows::Fields stored = fields_of_object(view);
     if (columns.size() != stored.size()) return "it would have other columns";
     for (std::size_t i = 0; i < stored.size(); ++i) {
@@ -282,14 +342,9 @@ class DefinitionPlanner {
     return error.message();
   }
 
-  static std::string script_of_view(syntax::Statement view) {
-    std::string script;
-    for (const syntax::Option& option : std::exchange(view.table.options, {})) script += "SET " + text_of(option) + ";\n";
-    return script + text_of(view) + ";\n";
-  }
-
   const Script& script_;
   const rows::TableConnectors& connectors_;
+  const DefinitionOptions& options_;
   const std::vector<CatalogObject> objects_;
   std::deque<ScriptText> texts_;  // the statement comes first
   DefinitionTrial written_{[this] { return objects_; }, script_, connectors_};
@@ -311,12 +366,12 @@ syntax::Name stored_name(const syntax::Path& path) {
   return name;
 }
 
-DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors, const StoreCode& store_code) {
+DefinitionPlan plan_definition(const Script& script, const rows::TableConnectors& connectors, const DefinitionOptions& options) {
   DefinitionPlan plan;
   run_on_deep_stack([&] {
-    DefinitionPlanner planner(script, connectors);
+    DefinitionPlanner planner(script, connectors, options);
     try {
-      plan = planner.run(store_code);
+      plan = planner.run();
     } catch (const SqlError& error) {
       throw ScriptErrors({error});
     }

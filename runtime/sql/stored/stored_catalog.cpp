@@ -10,6 +10,7 @@
 #include <weir/sql/parser.hpp>
 #include <weir/sql/table_definition.hpp>
 #include <weir/sql/type_names.hpp>
+#include <weir/sql/view_definition.hpp>
 #include <weir/sql/view_feed.hpp>
 
 namespace weir::sql {
@@ -94,6 +95,8 @@ StoredCatalog::Used& StoredCatalog::record(const CatalogObject& object, const Lo
   Used& used = used_[object.key()];
   used.object = &object;
   used.is_direct = used.is_direct || !is_in_stored_text(location);
+  const auto user = keys_of_texts_.find(location.script);
+  if (location.script != nullptr) references_[user == keys_of_texts_.end() ? "" : user->second].insert(object.key());
   return used;
 }
 
@@ -115,6 +118,8 @@ CatalogEntry StoredCatalog::parse(const CatalogObject& object, const Location& u
     throw SqlError(sqlstate::kInsufficientPrivilege, used_at, "permission denied: " + object.label() + " uses a secret of another owner");
   if (user_ == User::Script) refuse_foreign_definition(object, used_at);
   ScriptText& text = texts_.emplace_back(std::string(kStoredTextPrefix) + object.noun() + " " + object.name + ">", object.definition);
+  keys_of_texts_[&text] = object.key();
+  if (object.kind == CatalogObject::Kind::MaterializedView) return parse_materialized_view(object, text);
   const ParsedScript parsed = parse_script(text, no_placeholder);
   if (!parsed.errors.empty()) throw SqlError(parsed.errors.front());
   if (parsed.statements.size() != 1 || parsed.statements[0].name.empty() || !parsed.secrets.empty())
@@ -122,6 +127,13 @@ CatalogEntry StoredCatalog::parse(const CatalogObject& object, const Location& u
   scan(text, no_placeholder);
   CatalogEntry entry = entry_as_written(parsed.statements[0]);
   if (entry.kind == CatalogEntry::Kind::Table) entry.table = checked_definition(std::move(entry.table));
+  return entry;
+}
+
+CatalogEntry StoredCatalog::parse_materialized_view(const CatalogObject& view, ScriptText& definition) {
+  CatalogEntry entry = entry_of_view(parse_view_header(definition), texts_, definition.name());
+  keys_of_texts_[&texts_.back()] = view.key();
+  scan(texts_.back(), placeholders_of_view(entry.table.options));
   return entry;
 }
 
@@ -142,10 +154,23 @@ void StoredCatalog::scan(ScriptText& text, const Placeholders& placeholders) {
   }
 }
 
+std::vector<const CatalogObject*> StoredCatalog::inputs_of(const std::string& key) const {
+  std::set<std::string> found;
+  for (std::vector<std::string> open{key}; !open.empty();) {
+    const auto references = references_.find(open.back());
+    open.pop_back();
+    if (references == references_.end()) continue;
+    for (const std::string& used : references->second) {
+      if (found.insert(used).second && used_.at(used).object->kind != CatalogObject::Kind::MaterializedView) open.push_back(used);
+    }
+  }
+  return mapped(found, [&](const std::string& used) { return used_.at(used).object; });
+}
+
 std::vector<CatalogObject> StoredCatalog::used_objects() const {
   return mapped(used_, [](const auto& used) {
     CatalogObject object = *used.second.object;
-    if (object.job != 0) object.definition.clear();
+    if (object.job != 0) object = {object.kind, object.name, object.owner, object.job, "", object.columns};
     return object;
   });
 }
@@ -153,7 +178,8 @@ std::vector<CatalogObject> StoredCatalog::used_objects() const {
 std::vector<CatalogObject> StoredCatalog::dependencies(Uses uses) const {
   std::vector<CatalogObject> all;
   for (const auto& [key, used] : used_) {
-    if (uses == Uses::Direct && !used.is_direct) continue;
+    const bool is_own_view = used.object->kind == CatalogObject::Kind::MaterializedView && used.object->job == 0;
+    if (is_own_view || (uses == Uses::Direct && !used.is_direct)) continue;
     CatalogObject& object = all.emplace_back(*used.object);
     object.definition.clear();
     if (object.is_relation() && !uses_all_columns_)

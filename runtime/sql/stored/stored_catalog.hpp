@@ -45,7 +45,8 @@ class StoredCatalog {
 
   /// Null if there is none. Any kind of relation finds the others too.
   const CatalogObject* object(CatalogObject::Kind kind, const std::string& name);
-  /// The same, but records the use. Another job's materialized view becomes a table of the connector 'view'. Throws SqlError.
+  /// The same, but records the use. Another job's materialized view becomes a table of the connector 'view'. For one without a job, see
+  /// stored_view.hpp. Throws SqlError.
   CatalogEntryPtr use(CatalogObject::Kind kind, const syntax::Name& name);
   std::vector<std::string> names(const std::function<bool(const CatalogObject&)>& wanted);
 
@@ -53,9 +54,13 @@ class StoredCatalog {
   void scan(ScriptText& text, const Placeholders& placeholders);
   void note_column(const std::string& name) { words_.insert(in_capitals(name)); }
 
+  /// Returns the objects that the definition with this key has used so far, other than through a materialized view. An empty key stands
+  /// for the user's text.
+  std::vector<const CatalogObject*> inputs_of(const std::string& key) const;
   /// Returns what is needed to plan the same text again.
   std::vector<CatalogObject> used_objects() const;
-  /// Returns the used objects without their definitions, and with only those columns that the text may refer to.
+  /// Returns the used objects without their definitions, and with only those columns that the text may refer to. The views of the
+  /// job itself are omitted.
   std::vector<CatalogObject> dependencies(Uses uses) const;
 
  private:
@@ -68,13 +73,16 @@ class StoredCatalog {
   const std::map<std::string, CatalogObject>& objects();
   Used& record(const CatalogObject& object, const Location& location);
   CatalogEntry parse(const CatalogObject& object, const Location& used_at);
+  CatalogEntry parse_materialized_view(const CatalogObject& view, ScriptText& definition);
 
   StoredObjects load_;
   User user_;
   std::optional<std::map<std::string, CatalogObject>> objects_;  // by key
   std::map<std::string, Used> used_;                             // by key
   std::deque<ScriptText> texts_;
-  std::set<std::string> words_;  // in upper case
+  std::map<const ScriptText*, std::string> keys_of_texts_;
+  std::map<std::string, std::set<std::string>> references_;  // from key to keys
+  std::set<std::string> words_;                              // in upper case
   bool uses_all_columns_ = false;
 };
 

@@ -147,6 +147,8 @@ bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
 }
 
 Statement parse_statement(TokenCursor& cursor) {
+  if (const Location first = cursor.location(); cursor.skip("EXECUTE MATERIALIZED VIEW"))
+    return {.kind = Statement::Kind::ExecuteView, .location = cursor.since(first), .name = {cursor.name("a name")}};
   if (std::optional<Statement> job = parse_job_statement(cursor)) return std::move(*job);
   if (cursor.at("REPLACE")) return parse_filled_table(cursor);
   Statement statement{.location = cursor.location()};

@@ -54,6 +54,7 @@ struct Statement {
     Explain,         // statements[0]
     CreateTable,     // name, table; like and like_rules, or query
     CreateView,      // name, columns, table.comment, materialized, query
+    ExecuteView,     // name: EXECUTE MATERIALIZED VIEW, by which a job maintains a view of the cluster's catalog
     CreateFunction,  // name; the parameters as table.columns and body, or the class as argument, language, and files as columns
     CreateModel,     // name, model_inputs; the outputs as table.columns, table.options, table.comment
     CreateDatabase,  // name, table.options, table.comment

@@ -120,6 +120,7 @@ std::string text_of(const Statement& statement) {
     case Kind::Describe: return (s.object == Statement::Object::Model ? "DESCRIBE MODEL " : "DESCRIBE ") + text_of(s.name);
     case Kind::AddJar: return "ADD JAR " + quoted_text(s.argument.text);
     case Kind::RemoveJar: return "REMOVE JAR " + quoted_text(s.argument.text);
+    case Kind::ExecuteView: return "EXECUTE MATERIALIZED VIEW " + text_of(s.name);
     case Kind::Ignored: return s.argument.text;
   }
   return "";

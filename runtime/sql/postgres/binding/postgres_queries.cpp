@@ -38,6 +38,7 @@ RelationPtr bind_system_table(QueryBinder& binder, const syntax::Path& path) {
         path.size() == 1 ? context.database : Database{.name = "information_schema"}, ascii::lowercase(path.back().text));
     if (!namesakes.empty()) return nullptr;
   }
+  context.postgres->require_session("the system catalog");
   if (!table->definition.starts_with("SELECT ")) return system_table_rows(*table, *context.postgres, syntax::location_of(path));
   ScriptText& text =
       context.postgres->definitions.emplace_back(std::string(table->name), std::string(table->definition), Grammar::Postgres);

@@ -83,6 +83,7 @@ bool is_recursive(const syntax::NamedQuery& named) {
 
 RelationPtr evaluate_recursion(QueryBinder& binder, const syntax::NamedQuery& named, const RelationPtr& start,
                                const std::function<RelationPtr(RelationPtr)>& bind_step) {
+  binder.context().postgres->require_session("a recursive query");
   const rows::Fields fields = unconstrained(rows::DataType::row(start->fields())).fields;
   std::vector<Expressions> all;
   std::vector<Expressions> latest;

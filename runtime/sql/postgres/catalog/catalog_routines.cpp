@@ -9,6 +9,8 @@
 namespace weir::sql::of_postgres {
 namespace {
 
+constexpr const char* kSessionSettings = "the settings of a session";
+
 Expression looked_up(const Expression& key, Datums entries, Oid value_type) {
   const DataType key_type = DataType::of(key.type().is_text() ? VarChar : BigInt);
   const Expression map = Expression::constant(Datum::of_parts(std::move(entries)), DataType::map(key_type, data_type_of(value_type)));
@@ -57,6 +59,7 @@ Datum format_type(const Arguments& in) {
 }
 
 Expression bind_current_setting(const Expressions& arguments, const ExpressionContext& context) {
+  context.postgres->require_session(kSessionSettings);
   const auto entry = [](const auto& setting) { return Datum::of_parts({datum(setting.first), datum(setting.second)}); };
   Expression value =
       looked_up(make_call("LOWER", {arguments[0]}, {}), mapped(setting_values(context.postgres->order.settings), entry), oids::kText);
@@ -67,6 +70,7 @@ Expression bind_current_setting(const Expressions& arguments, const ExpressionCo
 }
 
 Expression bind_set_config(const Expressions& arguments, const ExpressionContext& context) {
+  context.postgres->require_session(kSessionSettings);
   if (!std::ranges::all_of(arguments, &Expression::is_constant))
     throw CallError(sqlstate::kFeatureNotSupported, "Weir supports only constants in set_config");
   context.postgres->assignments.push_back({ascii::lowercase(sql::constant_text(arguments[0]).value_or("")),
@@ -75,6 +79,7 @@ Expression bind_set_config(const Expressions& arguments, const ExpressionContext
 }
 
 Expression bind_current_schemas(const Expressions& arguments, const ExpressionContext& context) {
+  context.postgres->require_session(kSessionSettings);
   const std::vector<std::string>& path = context.postgres->search_path;
   Datums names;
   if (arguments[0].is_true() && std::ranges::count(path, "pg_catalog") == 0) names.push_back(datum("pg_catalog"));

@@ -1,4 +1,4 @@
-// The state of binding one query of the PostgreSQL port. It must outlive the query's planner. Not thread-safe.
+// The state of binding one query or materialized view of the PostgreSQL port. It must outlive the query's planner. Not thread-safe.
 #pragma once
 
 #include <functional>
@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/rows/expression.hpp>
 #include <weir/sql/postgres_order.hpp>
 #include <weir/sql/postgres_types.hpp>
 
@@ -27,9 +28,15 @@ struct PostgresContext {
   std::vector<std::string> search_path = {};
   std::function<std::vector<PostgresRelation>()> relations = {};  // called only for queries of the catalog
 
+  bool has_session = true;  // false for a materialized view
+
   std::vector<PostgresAssignment> assignments = {};
   std::list<ScriptText> definitions = {};  // the texts of the built-in views and functions that the query uses
 
+  /// Throws CallError unless there is a session. `what` is the feature that needs one.
+  void require_session(const std::string& what) const {
+    if (!has_session) throw rows::CallError(sqlstate::kFeatureNotSupported, "a materialized view cannot use " + what);
+  }
   PortDialect dialect() const { return order.is_legacy ? PortDialect::Legacy : PortDialect::Postgres; }
   Grammar grammar() const { return order.is_legacy ? Grammar::LegacyPostgres : Grammar::Postgres; }
   PostgresReport report() const { return {mapped(order.parameters, &PostgresParameter::type), assignments}; }

@@ -14,6 +14,7 @@ std::span<const SettingDefinition> setting_definitions() {
       {"read", "checkpoint"},
       {"weir.dialect", "postgres", " POSTGRES LEGACY "},
       {"weir.list_materialized_as", "auto", " AUTO VIEWS TABLES "},
+      {"weir.transactional_ddl", "off", " ON OFF "},
       {"transaction_isolation", "read committed", kIsolation},
       {"default_transaction_isolation", "read committed", kIsolation},
 

@@ -170,6 +170,7 @@ Expression system_value(std::string_view text, const rows::DataType& type) {
 }  // namespace
 
 std::vector<SystemObject> system_objects(Oid reference_type, const PostgresContext& context) {
+  context.require_session("the system catalog");
   if (reference_type == oids::kRegclass) return relation_objects(context);
   if (reference_type == oids::kRegproc) return function_objects();
   if (reference_type == oids::kRegrole) {

@@ -1,8 +1,8 @@
 // PostgreSQL's types, and the Weir types that hold their values.
 //
 // A type that Weir lacks, such as json, oid or interval, is a tagged type: a VARCHAR, a BIGINT or a VARBINARY whose precision is kAnyLength
-// minus the type's OID. The engine stores, sorts, groups and joins its values without knowing about it. Tagged types exist only in queries
-// of the PostgreSQL port, and never in a job's state.
+// minus the type's OID. The engine stores, sorts, groups and joins its values without knowing about it. Tagged types arise only in queries and
+// materialized views of the PostgreSQL port. Such a view stores them, so their representation must not change.
 #pragma once
 
 #include <cstdint>

@@ -1,0 +1,177 @@
+#include <weir/shell/dataflow_choice.hpp>
+
+#include <algorithm>
+#include <tuple>
+
+#include <weir/node/entry_store.hpp>
+#include <weir/shell/catalog_failure.hpp>
+#include <weir/sql/view_definition.hpp>
+
+namespace weir::shell {
+namespace {
+
+bool is_exclusive_source(const std::string& source) { return source.starts_with(kExclusiveSource); }
+
+bool reads_source(const CatalogLinks& job, const std::string& source) {
+  return std::ranges::any_of(job.defines, [&](const CatalogObject& view) { return std::ranges::count(view.sources, source) > 0; });
+}
+
+/// An edit resumes its view, and then the suspended views that depend on it and on no other suspended view.
+void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> resumed) {
+  std::set<std::string> suspended;
+  for (const CatalogObject& view : views) {
+    if (!view.failure.empty()) suspended.insert(view.key());
+  }
+  const auto can_resume = [&](const CatalogObject& view) {
+    const auto reads_one_of = [&](const std::set<std::string>& keys) {
+      return std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); });
+    };
+    return !view.failure.empty() && reads_one_of(resumed) && !reads_one_of(suspended);
+  };
+  for (auto view = std::ranges::find_if(views, can_resume); view != views.end(); view = std::ranges::find_if(views, can_resume)) {
+    view->failure.clear();
+    view->layout.clear();
+    resumed.insert(view->key());
+    suspended.erase(view->key());
+  }
+}
+
+class DataflowChooser {
+ public:
+  DataflowChooser(const ViewEdits& edits, const std::vector<CatalogLinks>& all, const std::set<std::uint64_t>& ended)
+      : edits_(edits), all_(all), ended_(ended), owner_(edits.front().view.owner) {
+    for (const ViewEdit& edit : edits) find_own_job(edit);
+  }
+
+  DataflowChoices run() const {
+    DataflowChoices choices;
+    Jobs connected = own_;
+    for (const ViewEdit& edit : edits_) add_jobs_of_views(edit.view, connected);
+    for (const ViewEdit& edit : edits_) add_jobs_of_sources(edit.view, connected);
+    if (std::ranges::any_of(edits_, asks_to_share)) add_dependents(connected);
+    if (connected != own_ || own_.size() > 1) {
+      const CatalogLinks* target = *std::ranges::max_element(
+          connected, {}, [&](const CatalogLinks* job) { return std::tuple(is_pinned(*job, connected), job->defines.size(), ~job->job); });
+      const Jobs moved = movable_jobs(connected, *target);
+      const bool moves_own = std::ranges::all_of(own_, [&](const CatalogLinks* job) { return job == target || has(moved, job); });
+      if (moves_own && (!moved.empty() || own_.empty())) choices.shared.push_back(with_edits(target, moved));
+      if (own_.empty() && !moved.empty()) choices.shared.push_back(with_edits(target, {}));
+    }
+    if (own_.size() == 1 || (own_.empty() && !takes_source(connected))) choices.separate = with_edits(own_.empty() ? nullptr : own_[0], {});
+    return choices;
+  }
+
+ private:
+  using Jobs = std::vector<const CatalogLinks*>;
+
+  static bool has(const Jobs& jobs, const CatalogLinks* job) { return std::ranges::count(jobs, job) > 0; }
+  static void add(Jobs& jobs, const CatalogLinks& job) {
+    if (!has(jobs, &job)) jobs.push_back(&job);
+  }
+  static bool asks_to_share(const ViewEdit& edit) { return edit.settings.contains(sql::kDataflowSetting) && !edit.view.reads.empty(); }
+  static bool uses_any_of(const CatalogLinks& user, const Jobs& jobs) {
+    return std::ranges::any_of(user.uses,
+                               [&](const CatalogObject& used) { return std::ranges::count(jobs, used.job, &CatalogLinks::job) > 0; });
+  }
+
+  void find_own_job(const ViewEdit& edit) {
+    const auto job = std::ranges::find_if(all_, [&](const CatalogLinks& links) { return links.defined(edit.view.key()) != nullptr; });
+    if (job == all_.end() ? !edit.creates() : edit.creates() || job->defined(edit.view.key())->definition != edit.old_definition)
+      throw CatalogFailure(edit.view.label() + " was changed concurrently; try again", kEntryChanged);
+    if (edit.view.owner != owner_) throw CatalogFailure("the views of one transaction must have the same owner", http::kBadRequest);
+    if (job == all_.end()) return;
+    if (edit.view.reads.empty() && job->defines.size() > 1) {
+      throw CatalogFailure("the new settings need a job of their own, but " + edit.view.label() + " shares job " +
+                               std::to_string(job->job) + " with other views; drop it, and create it again",
+                           http::kConflict);
+    }
+    add(own_, *job);
+  }
+
+  bool is_stored_job_of_owner(const CatalogLinks& links) const {
+    return links.job != 0 && links.is_stored() && links.defines[0].owner == owner_ && !ended_.contains(links.job);
+  }
+  bool may_join(const CatalogLinks& links) const { return is_stored_job_of_owner(links) && links.is_dataflow(); }
+
+  void add_jobs_of_views(const CatalogObject& view, Jobs& jobs) const {
+    for (const CatalogLinks& links : all_) {
+      const auto is_its_view = [&](const std::string& key) { return links.defined(key) != nullptr; };
+      if (may_join(links) && std::ranges::any_of(view.reads, is_its_view)) add(jobs, links);
+    }
+  }
+
+  /// If several jobs read a source, one of them suffices.
+  void add_jobs_of_sources(const CatalogObject& view, Jobs& jobs) const {
+    for (const std::string& source : view.sources) {
+      if (std::ranges::any_of(jobs, [&](const CatalogLinks* job) { return reads_source(*job, source); })) continue;
+      const auto reader =
+          std::ranges::find_if(all_, [&](const CatalogLinks& links) { return may_join(links) && reads_source(links, source); });
+      if (reader != all_.end()) add(jobs, *reader);
+    }
+  }
+
+  /// Adds the jobs of stored views that read these jobs, directly or not.
+  void add_dependents(Jobs& jobs) const {
+    for (std::size_t before = 0; std::exchange(before, jobs.size()) != jobs.size();) {
+      for (const CatalogLinks& links : all_) {
+        if (is_stored_job_of_owner(links) && uses_any_of(links, jobs)) add(jobs, links);
+      }
+    }
+  }
+
+  /// True if the job's views cannot move: others refer to them by the job's number, or no second job can read their source.
+  bool is_pinned(const CatalogLinks& job, const Jobs& merged) const {
+    const auto has_exclusive = [](const CatalogObject& view) { return std::ranges::any_of(view.sources, is_exclusive_source); };
+    const auto is_exclusive_edit = [&](const ViewEdit& edit) {
+      return !job.is_dataflow() && job.defined(edit.view.key()) != nullptr && has_exclusive(edit.view);
+    };
+    return std::ranges::any_of(job.defines, has_exclusive) || std::ranges::any_of(edits_, is_exclusive_edit) ||
+           std::ranges::any_of(all_, [&](const CatalogLinks& user) { return !has(merged, &user) && uses_any_of(user, {&job}); });
+  }
+
+  /// A job that stays also pins the jobs that it reads.
+  Jobs movable_jobs(Jobs merged, const CatalogLinks& target) const {
+    const auto stays = [&](const CatalogLinks* job) { return job != &target && is_pinned(*job, merged); };
+    for (auto job = std::ranges::find_if(merged, stays); job != merged.end(); job = std::ranges::find_if(merged, stays)) merged.erase(job);
+    std::erase(merged, &target);
+    return merged;
+  }
+
+  bool takes_source(const Jobs& jobs) const {
+    const auto is_taken = [&](const std::string& source) {
+      return is_exclusive_source(source) && std::ranges::any_of(jobs, [&](const CatalogLinks* job) { return reads_source(*job, source); });
+    };
+    return std::ranges::any_of(edits_, [&](const ViewEdit& edit) { return std::ranges::any_of(edit.view.sources, is_taken); });
+  }
+
+  /// Views keep their order, since shared state is named after the first view that needs it.
+  Dataflow with_edits(const CatalogLinks* target, const Jobs& moved) const {
+    Dataflow made = target != nullptr ? Dataflow::of(*target) : Dataflow{.name = edits_.front().view.name};
+    for (const CatalogLinks* job : moved) {
+      made.views.insert(made.views.end(), job->defines.begin(), job->defines.end());
+      made.replaces.push_back(job->version());
+    }
+    std::set<std::string> resumed;
+    for (const ViewEdit& edit : edits_) {
+      const auto old = std::ranges::find(made.views, edit.view.key(), &CatalogObject::key);
+      if (old != made.views.end() && !old->failure.empty()) resumed.insert(old->key());
+      (old != made.views.end() ? *old : made.views.emplace_back()) = edit.view;
+    }
+    resume_dependents(made.views, std::move(resumed));
+    return made;
+  }
+
+  const ViewEdits& edits_;
+  const std::vector<CatalogLinks>& all_;
+  const std::set<std::uint64_t>& ended_;
+  std::string owner_;
+  Jobs own_;  // those that have the edited views now
+};
+
+}  // namespace
+
+DataflowChoices dataflows_for(const ViewEdits& edits, const std::vector<CatalogLinks>& all, const std::set<std::uint64_t>& ended) {
+  return DataflowChooser(edits, all, ended).run();
+}
+
+}  // namespace weir::shell

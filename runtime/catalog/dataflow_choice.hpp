@@ -1,0 +1,34 @@
+// Decides in which job the views of some edits run. Views of one owner are connected if one reads the other, or if they read the same source.
+// Connected views should share a job, so an edit may add a view to a job, and may merge several jobs. Pure; throws CatalogFailure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include <weir/shell/view_edit.hpp>
+
+namespace weir::shell {
+
+/// The views that a job is to maintain.
+struct Dataflow {
+  std::uint64_t job = 0;  // 0 for a new job
+  std::string name = {};  // of the job
+  std::vector<CatalogObject> views = {};
+  std::vector<CatalogLinks::Version> replaces = {};  // the job itself, and the jobs whose views move to it
+
+  static Dataflow of(const CatalogLinks& links) { return {links.job, links.job_name, links.defines, {links.version()}}; }
+};
+
+struct DataflowChoices {
+  /// These bring views into a job that has other views, which a backfill may be unable to do. The first is the best.
+  std::vector<Dataflow> shared = {};
+  /// Leaves the views where they are, or starts a new job. Absent if the edits span several jobs, or if a new job would take a source away.
+  std::optional<Dataflow> separate = {};
+};
+
+/// `all` has the links of every entry and job. A job among `ended` is joined by no other view.
+DataflowChoices dataflows_for(const ViewEdits& edits, const std::vector<CatalogLinks>& all, const std::set<std::uint64_t>& ended);
+
+}  // namespace weir::shell

@@ -1,0 +1,252 @@
+#include <weir/shell/view_changes.hpp>
+
+#include <algorithm>
+
+#include <weir/base/error_details.hpp>
+#include <weir/base/mapped.hpp>
+#include <weir/cli/api_client.hpp>
+#include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/state_effects.hpp>
+#include <weir/shell/catalog_failure.hpp>
+#include <weir/sql/relation.hpp>
+#include <weir/sql/syntax_text.hpp>
+#include <weir/sql/upgrade_settings.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr Duration kLongestProbation = std::chrono::hours(24);
+constexpr std::size_t kLongestStoredFailure = 2000;  // bytes; each suspended view has a copy in the replicated state
+
+std::uint32_t probation_ms_of(const std::string& value) {
+  std::string compact = value;
+  std::erase(compact, ' ');
+  const Result<Duration> time = parse_duration(compact);
+  if (!time || *time < Duration(0) || *time > kLongestProbation)
+    throw Failure("'weir.probation' must be a duration of at most 24 hours, such as '30 s', not '" + value + "'");
+  return static_cast<std::uint32_t>(time->count());
+}
+
+/// A rollback would undo a statement because an unrelated view has failed. So only a job with one view has a probation by default.
+api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const Dataflow& dataflow, const ViewEdits& edits) {
+  api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
+  if (dataflow.views.size() > 1 || edits.empty()) request.probation_ms = 0;
+  std::map<std::string, std::string> settings;
+  for (const ViewEdit& edit : edits) {
+    settings.insert(edit.settings.begin(), edit.settings.end());
+    const auto mode = edit.settings.find(backfill::kModeOption);
+    if (edit.old_definition == edit.view.definition && mode != edit.settings.end() && (mode->second == "on" || mode->second == "retained"))
+      (request.rebuild ? *request.rebuild : request.rebuild.emplace()).push_back(edit.view.name);
+  }
+  for (const auto& [key, value] : settings) {
+    if (key == "parallelism.default") request.parallelism = packed.parallelism;
+    if (key == "execution.checkpointing.interval") request.checkpoint_interval_ms = packed.checkpoint_interval_ms;
+    if (key == sql::kProbationSetting) request.probation_ms = probation_ms_of(value);
+    if (key.starts_with(sql::kBackfillPrefix)) request.options[key] = value;
+  }
+  if (const auto names = sql::confirmed_states(settings, sql::kAcceptPrefix); !names.empty()) request.accept = names;
+  if (const auto names = sql::confirmed_states(settings, sql::kDropStatePrefix); !names.empty()) request.drop_state = names;
+  return request;
+}
+
+/// Thrown if another statement has changed a job first. That statement has made progress, so retries need no limit.
+struct OvertakenChange : std::exception {};
+
+template <class Change>
+auto retry_while_overtaken(const Change& change) {
+  while (true) {
+    try {
+      return change();
+    } catch (const OvertakenChange&) {
+      continue;
+    }
+  }
+}
+
+bool is_refusal(const CatalogFailure& failure) { return failure.status() == http::kBadRequest || failure.status() == http::kConflict; }
+
+/// Whether the same views could run in separate jobs, as opposed to a fault of the statement or of the cluster.
+bool is_obstacle_to_sharing(const CatalogFailure& failure) {
+  const std::string state = failure.sqlstate();
+  return is_refusal(failure) && state != sqlstate::kSerializationFailure.code && state != sqlstate::kDuplicateTable.code;
+}
+
+bool creates_views(const ViewEdits& edits) { return std::ranges::all_of(edits, &ViewEdit::creates); }
+
+std::string undone_prefix(const ViewEdits& edits) {
+  return creates_views(edits) ? "the view was not created"
+         : edits.size() == 1  ? "the view keeps its definition"
+                              : "the views keep their definitions";
+}
+
+}  // namespace
+
+void ViewChanges::apply(const ViewEdits& edits) {
+  retry_while_overtaken([&] { apply_first_possible(choose(edits), edits); });
+}
+
+void ViewChanges::apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits) {
+  std::string obstacle = "other jobs or stored views read them from their present jobs";
+  for (const Dataflow& shared : choices.shared) {
+    const std::string why = try_to_share(shared, edits);
+    if (why.empty() && &shared != choices.shared.data())
+      jobs_.notices().push_back("the view reads some of its inputs from other jobs, with their delay, because " + obstacle);
+    if (why.empty()) return;
+    obstacle = why;
+  }
+  const std::string job = choices.shared.empty() ? "one job" : "job " + std::to_string(choices.shared.front().job);
+  const std::string why = "cannot run in " + job + " with the connected views: " + obstacle;
+  if (!choices.separate) throw CatalogFailure((edits.size() == 1 ? "the view " : "the views ") + why, http::kConflict);
+  const auto packed = [&] {
+    try {
+      return pack(*choices.separate, edits);
+    } catch (const Failure& failure) {
+      if (choices.shared.empty()) throw;
+      throw Failure(failure.with_context("", "; the view " + why));
+    }
+  }();
+  run_separately(*choices.separate, edits, packed);
+  if (!choices.shared.empty()) jobs_.notices().push_back("the view has a separate job, and so its own checkpoints; it " + why);
+}
+
+void ViewChanges::apply_as_script(const ViewEdit& edit) {
+  const Dataflow alone{edit.view.job, edit.view.name, {edit.view}};
+  run_separately(alone, {edit}, jobs_.pack_view_script(edit.view, edit.script));
+  if (!edit.creates()) return;
+  jobs_.notices().emplace_back("the view has a job of its own and follows Flink's rules, because a node is down or runs Weir 0.21");
+}
+
+DataflowChoices ViewChanges::choose(const ViewEdits& edits) {
+  retire_superseded();
+  while (true) {
+    const std::vector<CatalogLinks> all = catalog_.job_links();
+    DataflowChoices choices = dataflows_for(edits, all, jobs_.ended_jobs());
+    const Dataflow* best = !choices.shared.empty() ? &choices.shared.front() : choices.separate ? &*choices.separate : nullptr;
+    const auto was_busy = [&](const CatalogLinks::Version& involved) { return jobs_.await_changes(involved.job); };
+    if (best == nullptr || std::ranges::none_of(best->replaces, was_busy)) return choices;
+  }
+}
+
+api::SubmitRequest ViewChanges::pack(const Dataflow& dataflow, const ViewEdits& edits) {
+  std::string script = "-- The cluster's catalog has the definitions; see SHOW CREATE MATERIALIZED VIEW.\n";
+  for (const ViewEdit& edit : edits) script += edit.script;
+  for (const CatalogObject& view : dataflow.views)
+    script += "EXECUTE MATERIALIZED VIEW " + sql::syntax::text_of(sql::syntax::Name{view.name}) + ";\n";
+  std::vector<std::string> notices = jobs_.notices();
+  api::SubmitRequest packed = jobs_.pack_dataflow(dataflow, script);
+  if (dataflow.views.size() == 1 && !edits.empty()) return packed;
+  jobs_.notices() = std::move(notices);  // those about the other views have been given before
+  return packed;
+}
+
+std::string ViewChanges::try_to_share(const Dataflow& dataflow, const ViewEdits& edits) {
+  std::optional<CatalogJobs::Upgrade> upgrade;
+  try {
+    api::ChangeRequest request = view_upgrade_request(pack(dataflow, edits), dataflow, edits);
+    if (creates_views(edits) && request.parallelism <= jobs_.info_of(dataflow.job).parallelism) request.parallelism.reset();
+    upgrade = request_upgrade(dataflow, request);
+  } catch (const Failure&) {
+    const CatalogFailure failure = current_catalog_failure();
+    if (!is_obstacle_to_sharing(failure)) throw;
+    const ErrorDetails& details = *failure.details();
+    const bool has_reason = details.code == "consent_required" && !details.subject.empty();
+    return in_sql_terms({has_reason ? details.subject : failure.what(), failure.details()}).message;
+  }
+  for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
+  upgrade->reports_caveats = !creates_views(edits);
+  jobs_.await_upgrade(*upgrade, undone_prefix(edits));
+  if (dataflow.replaces.size() > 1) retire_superseded();
+  if (creates_views(edits)) jobs_.await_input(dataflow.job, std::ranges::any_of(edits, &ViewEdit::reads_topic));
+  return "";
+}
+
+void ViewChanges::run_separately(const Dataflow& dataflow, const ViewEdits& edits, const api::SubmitRequest& packed) {
+  if (dataflow.views.size() > 1) {
+    for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
+  }
+  if (dataflow.job == 0) return jobs_.await_input(jobs_.start_views(packed), std::ranges::any_of(edits, &ViewEdit::reads_topic));
+  const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
+    for (const ViewEdit& edit : edits) {
+      const std::optional<CatalogObject> now = catalog_.find(edit.view);
+      const std::string definition = now ? now->definition : "";
+      if ((now && now->job != dataflow.job) || (definition != edit.old_definition && definition != edit.view.definition))
+        throw CatalogFailure("the view was changed concurrently; try again", kEntryChanged);
+    }
+  };
+  jobs_.await_upgrade(request_upgrade(dataflow, view_upgrade_request(packed, dataflow, edits), check_unchanged), undone_prefix(edits));
+}
+
+CatalogJobs::Upgrade ViewChanges::request_upgrade(const Dataflow& dataflow, const api::ChangeRequest& request,
+                                                  const std::function<void()>& check) try {
+  return jobs_.request_upgrade(dataflow.job, request, check);
+} catch (const Failure&) {
+  const auto has_changed = [&](const CatalogLinks::Version& basis) {
+    return jobs_.await_changes(basis.job) || std::ranges::count(catalog_.job_links(), basis, &CatalogLinks::version) == 0;
+  };
+  if (is_refusal(current_catalog_failure()) && std::ranges::any_of(dataflow.replaces, has_changed)) throw OvertakenChange();
+  throw;
+}
+
+bool ViewChanges::drop(std::uint64_t job, const std::set<std::string>& keys) {
+  return retry_while_overtaken([&] { return drop_once(job, keys); });
+}
+
+bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys) {
+  const auto is_dropped = [&](const CatalogObject& view) { return keys.contains(view.key()); };
+  const auto current = [&] {
+    const std::vector<CatalogLinks> all = catalog_.job_links();
+    const auto links = std::ranges::find(all, job, &CatalogLinks::job);
+    if (links == all.end() || std::ranges::count_if(links->defines, is_dropped) != std::ssize(keys))
+      throw CatalogFailure("the view was dropped concurrently; try again", kEntryChanged);
+    return Dataflow::of(*links);
+  };
+  Dataflow rest = current();
+  while (rest.views.size() > keys.size() && jobs_.await_changes(job)) rest = current();
+  if (rest.views.size() == keys.size()) {
+    jobs_.cancel(job);
+    return true;
+  }
+  std::vector<std::string> states;
+  for (const CatalogObject& view : rest.views) {
+    if (is_dropped(view)) states.push_back(std::string(kViewPrefix) + view.name);
+  }
+  std::erase_if(rest.views, is_dropped);
+  api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});
+  request.drop_state = std::move(states);
+  const CatalogJobs::Upgrade upgrade = request_upgrade(rest, request);
+  if (upgrade.before.status == "stopped") jobs_.notices().push_back("job " + std::to_string(job) + " was stopped, and now runs again");
+  jobs_.await_upgrade(upgrade, "the view was not dropped");
+  return false;
+}
+
+void ViewChanges::suspend(const CatalogLinks& failed) {
+  const api::JobInfo job = jobs_.info_of(failed.job);
+  const CatalogLinks affected = jobs_.plan_suspension(job);
+  Dataflow rest = Dataflow::of(failed);
+  for (CatalogObject& view : rest.views) {
+    const CatalogObject* suspended = affected.defined(view.key());
+    if (suspended == nullptr) continue;
+    view.failure = sql::shortened(job.message, kLongestStoredFailure);
+    view.layout = suspended->layout;
+  }
+  api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});
+  // If the other views need no backfill, all state that the new plan lacks belongs to the suspended ones.
+  request.dry_run = true;
+  for (const api::Note& note : jobs_.request_upgrade(failed.job, request).change.details.value_or(StateNotes())) {
+    if (note.is(note_code::kNoBackfill)) throw Failure(note.text);
+    if (note.is(note_code::kRemoved)) (request.drop_state ? *request.drop_state : request.drop_state.emplace()).push_back(note.subject);
+  }
+  request.dry_run = false;
+  jobs_.await_upgrade(jobs_.request_upgrade(failed.job, request), "the views were not suspended");
+}
+
+void ViewChanges::retire_superseded() {
+  const std::vector<std::uint64_t> superseded = catalog_.superseded_jobs();
+  if (superseded.empty()) return;
+  for (const std::uint64_t job : superseded) jobs_.find_slots(job);
+  if (!catalog_.entries().drop({}, superseded)) return;  // the leader's supervisor tries again
+  for (const std::uint64_t job : superseded) jobs_.forget(job);
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,46 @@
+// Creates, alters, drops and suspends stored materialized views. Each of these is the submission or an upgrade of the job that maintains
+// them. The functions block, and throw Failure. One thread.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include <weir/shell/catalog_jobs.hpp>
+#include <weir/shell/dataflow_choice.hpp>
+
+namespace weir::shell {
+
+class ViewChanges {
+ public:
+  /// Both arguments must outlive this object.
+  ViewChanges(ClusterCatalog& catalog, CatalogJobs& jobs) : catalog_(catalog), jobs_(jobs) {}
+
+  /// Applies all edits in one change. Fails with kEntryChanged if one of their views has changed since it was planned.
+  void apply(const ViewEdits& edits);
+  /// The same while a node of an earlier release may have to run the view. The edit has the whole script of a job for this view alone.
+  void apply_as_script(const ViewEdit& edit);
+  /// Removes these views from their job, and cancels it if it has no others. Returns true in that case.
+  bool drop(std::uint64_t job, const std::set<std::string>& keys);
+  /// Restarts a failed dataflow without the views that its failure affects.
+  void suspend(const CatalogLinks& failed);
+  /// Ends the jobs whose views have moved to another job.
+  void retire_superseded();
+
+ private:
+  /// Waits until the jobs that are involved have no change in progress.
+  DataflowChoices choose(const ViewEdits& edits);
+  void apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits);
+  bool drop_once(std::uint64_t job, const std::set<std::string>& keys);
+  /// If the request is refused and one of the dataflow's jobs has changed meanwhile, the statement begins again.
+  CatalogJobs::Upgrade request_upgrade(const Dataflow& dataflow, const api::ChangeRequest& request,
+                                       const std::function<void()>& check = {});
+  /// Returns why the views cannot run in that job, or an empty string once they do.
+  std::string try_to_share(const Dataflow& dataflow, const ViewEdits& edits);
+  void run_separately(const Dataflow& dataflow, const ViewEdits& edits, const api::SubmitRequest& packed);
+  api::SubmitRequest pack(const Dataflow& dataflow, const ViewEdits& edits);
+
+  ClusterCatalog& catalog_;
+  CatalogJobs& jobs_;
+};
+
+}  // namespace weir::shell

@@ -1,0 +1,69 @@
+#include <weir/coordination/stale_views.hpp>
+
+#include <algorithm>
+
+#include <weir/graph/catalog_links.hpp>
+
+namespace weir {
+namespace {
+
+class StaleViewFinder {
+ public:
+  explicit StaleViewFinder(const ClusterState& state) : state_(state) {
+    for (const auto& [id, job] : state.jobs()) {
+      Result<CatalogLinks> links = job.ended() ? CatalogLinks() : parse_links(job.plan.links);
+      if (!links) continue;
+      for (CatalogObject& view : links->defines) view.job = id;
+      for (const CatalogLinks& part : links->by_object()) {
+        for (const CatalogObject& view : part.defines) views_[{id, view.key()}] = {view.name, !view.failure.empty(), part.uses};
+      }
+    }
+  }
+
+  std::map<JobId, std::map<std::string, std::string>> run() {
+    std::map<JobId, std::map<std::string, std::string>> notices;
+    for (auto& [id, view] : views_) {
+      if (const std::string& cause = cause_of(view); !cause.empty())
+        notices[id.first][view.name] = "materialized view '" + view.name + "' is stale, because " + cause;
+    }
+    return notices;
+  }
+
+ private:
+  struct View {
+    std::string name;
+    bool is_suspended = false;
+    std::vector<CatalogObject> uses = {};
+    std::optional<std::string> cause = {};  // once it is known; empty if the view is current
+  };
+
+  /// The readers of an ended job continue with an active job of the same name.
+  std::string cause_in_job(const CatalogObject& used) const {
+    const JobRecord* job = state_.job(used.job);
+    if (job == nullptr || !job->ended()) return "";
+    const auto succeeds = [&](const auto& other) { return !other.second.ended() && other.second.spec.name == job->spec.name; };
+    if (std::ranges::any_of(state_.jobs(), succeeds)) return "";
+    return "it depends on " + used.label() + ", whose job " + std::to_string(job->id) + (job->failed() ? " has failed" : " is stopped");
+  }
+
+  const std::string& cause_of(View& view) {
+    if (view.cause) return *view.cause;
+    view.cause.emplace();
+    for (const CatalogObject& used : view.uses) {
+      const auto found = views_.find({used.job, used.key()});
+      const std::string cause = found == views_.end() ? cause_in_job(used) : cause_of(found->second);
+      if (!cause.empty()) return view.cause.emplace(cause);
+    }
+    if (view.is_suspended) view.cause = "the query of '" + view.name + "' has failed; SHOW CREATE MATERIALIZED VIEW shows the error";
+    return *view.cause;
+  }
+
+  const ClusterState& state_;
+  std::map<std::pair<JobId, std::string>, View> views_;  // of the active jobs
+};
+
+}  // namespace
+
+std::map<JobId, std::map<std::string, std::string>> stale_views(const ClusterState& state) { return StaleViewFinder(state).run(); }
+
+}  // namespace weir

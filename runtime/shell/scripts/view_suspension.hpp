@@ -1,0 +1,16 @@
+// Decides which views of a failed dataflow have to be suspended, so that its other views can continue. Only the job's plan shows which views
+// depend on an operator, so this runs in the script process, with the rights of the job's owner.
+#pragma once
+
+#include <weir/node/script_types.hpp>
+
+namespace weir::shell {
+
+/// The request has the path of the job's bundle as its name, the job's options, and the name of the failed operator as its script. The
+/// result prints the links of the views that depend on that operator, with their layouts.
+///
+/// It has an error instead if no other view would remain, or if a backfill could not compute these views again. They would then lose the rows
+/// that the job reads while they are suspended.
+api::ScriptInfo plan_suspension(const api::ScriptRequest& request);
+
+}  // namespace weir::shell

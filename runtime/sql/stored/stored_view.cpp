@@ -1,0 +1,97 @@
+#include <weir/sql/stored_view.hpp>
+
+#include <set>
+
+#include <weir/encoding/ascii.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/named_relations.hpp>
+#include <weir/sql/postgres_context.hpp>
+#include <weir/sql/postgres_queries.hpp>
+#include <weir/sql/query_binder.hpp>
+#include <weir/sql/query_expansion.hpp>
+#include <weir/sql/select_syntax.hpp>
+#include <weir/sql/shared_sources.hpp>
+#include <weir/sql/stored_catalog.hpp>
+#include <weir/sql/suspended_view.hpp>
+#include <weir/sql/view_definition.hpp>
+
+namespace weir::sql {
+namespace {
+
+/// PostgreSQL's names for a select list may repeat, but the columns of a view must differ.
+RelationPtr with_unique_names(const RelationPtr& rows) {
+  const std::vector<std::string> written = mapped(rows->columns(), &Attribute::name);
+  std::vector<std::string> names = written;
+  make_names_unique(names);
+  return names == written ? rows : projected(rows, rows->all_columns(), std::move(names), rows->location());
+}
+
+/// The tables of one change log have the same source. Any other table is a source by itself.
+std::string source_of_table(const CatalogEntryPtr& table, const rows::TableConnectors& connectors) {
+  Owners owners;
+  std::vector<Notice> notices;
+  ScannedTable scanned{NamedRelations(connectors, owners).open({table, {}, table->name.location}, {.notices = &notices}), {}};
+  scanned.reading = scanned.table.connected.reading();
+  const std::string shared = shared_source_key(scanned);
+  const bool is_exclusive =
+      !scanned.reading.consumes.empty() && (shared.empty() || scanned.table.connected.spec().options.all().contains("slot.name"));
+  return std::string(is_exclusive ? 1 : 0, kExclusiveSource) + (shared.empty() ? "table " + ascii::lowercase(table->name.text) : shared);
+}
+
+bool is_local_view(const CatalogObject& object) { return object.kind == CatalogObject::Kind::MaterializedView && object.job == 0; }
+
+}  // namespace
+
+RelationPtr bind_stored_view(const CatalogEntryPtr& view, NamedRelations& named, const ExpressionContext& of_reader) {
+  const ViewSettings& given = view->table.options;
+  const CatalogObject* object = of_reader.catalog->stored()->object(CatalogObject::Kind::MaterializedView, view->name.text);
+  if (object != nullptr && !object->failure.empty() && is_in_stored_text(view->name.location)) {
+    throw SqlError(sqlstate::kWrongObjectState, {},
+                   object->label() + " has failed, and cannot be read by another view; correct it with ALTER MATERIALIZED VIEW first");
+  }
+  PostgresContext postgres{.order = {.is_legacy = grammar_of_view(given) != Grammar::Postgres}, .has_session = false};
+  ScriptSettings settings = script_settings_of(given);
+  if (settings.dialect == Dialect::Postgres) settings.postgres = &postgres;
+  NamedRelations own = named.nested();
+  QueryBinder binder(*of_reader.catalog, settings, own, *of_reader.notices);
+  CatalogEntry plain = *view;
+  plain.kind = CatalogEntry::Kind::View;
+  RelationPtr rows = binder.bind_view(std::make_shared<const CatalogEntry>(std::move(plain)));
+  if (settings.postgres != nullptr) rows = with_unique_names(with_object_names(rows, binder.context()));
+  named.add_view(view, rows);
+  return rows;
+}
+
+void record_inputs(CatalogObject& view, const std::string& text, const Catalog& catalog, const JobPlanner& planner) {
+  StoredCatalog& stored = *catalog.stored();
+  std::set<std::string> sources;
+  view.reads.clear();
+  for (const CatalogObject* used : stored.inputs_of(text)) {
+    view.reads.push_back(used->key());
+    if (used->kind == CatalogObject::Kind::Table)
+      sources.insert(source_of_table(stored.use(used->kind, {used->name}), planner.connectors()));
+  }
+  view.sources.assign(sources.begin(), sources.end());
+}
+
+AddedView add_stored_view(const syntax::Name& name, const Catalog& catalog, JobPlanner& planner) {
+  StoredCatalog* stored = catalog.stored();
+  const CatalogObject* object = stored == nullptr ? nullptr : stored->object(CatalogObject::Kind::MaterializedView, name.text);
+  if (object == nullptr || !is_local_view(*object))
+    throw SqlError(name.location, "only the cluster's catalog can execute a materialized view; use CREATE or ALTER MATERIALIZED VIEW");
+  const CatalogEntryPtr entry = stored->use(object->kind, name);
+  const ViewSettings& settings = entry->table.options;
+  const bool is_alone = stored->names(is_local_view).size() == 1;
+  if (!is_alone && !may_share_job(settings)) throw SqlError(name.location, "the settings of " + object->label() + " need a job of its own");
+  AddedView added{*object, check_expansion({.from = syntax::From{.path = {{"weir"}, {"public"}, name}}}, catalog)};
+  if (object->failure.empty()) added.object.columns = catalog_columns(planner.add_view(entry, catalog, script_settings_of(settings)));
+  else planner.add_view(entry, suspended_rows(*object, name.location), script_settings_of(settings));
+  record_inputs(added.object, object->key(), catalog, planner);
+  if (is_alone && object->failure.empty() && !joins_dataflow(settings)) {
+    added.object.reads.clear();
+    added.object.sources.clear();
+  }
+  return added;
+}
+
+}  // namespace weir::sql

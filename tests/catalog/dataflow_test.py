@@ -1,0 +1,204 @@
+#!/usr/bin/env python3
+"""Stored materialized views that share a job: their dialect, their changes, and their failures."""
+
+import json
+import shutil
+import subprocess
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
+
+from catalogs import BY_REST, BY_SHOP, CatalogTest
+from effort import long_only
+from run import SECONDS
+from tokens import ADMIN_TOKEN
+
+needs_psql = unittest.skipUnless(shutil.which("psql"), "needs psql")
+
+
+class DataflowTest(CatalogTest):
+    def setUp(self):
+        super().setUp()
+        self.start_cluster()
+        self.written = 0
+
+    def create_table(self, name, columns):
+        (self.folder / name).mkdir()
+        options = f"'connector' = 'filesystem', 'path' = '{self.folder}/{name}', 'format' = 'json', 'source.monitor-interval' = '50 ms'"
+        self.sql(f"CREATE TABLE {name} ({columns}) WITH ({options})")
+
+    def write(self, table, *records):
+        self.written += 1
+        (self.folder / "next").write_text("".join(json.dumps(record) + "\n" for record in records))
+        (self.folder / "next").rename(self.folder / table / f"{self.written}.json")
+
+    def psql(self, script):
+        command = ["psql", "-XAtq", f"postgresql://admin:{ADMIN_TOKEN}@{self.postgres}/weir"]
+        done = subprocess.run(command, input=script, capture_output=True, text=True, timeout=SECONDS, check=True)
+        return done.stdout.splitlines(), done.stderr
+
+    def views_by_job(self):
+        """Also checks that there are no other jobs."""
+        jobs = {str(job["id"]): [] for job in self.api("admin", "GET", "jobs")["jobs"]}
+        for name, job, *_ in self.sql("SHOW MATERIALIZED VIEWS"):
+            jobs[job].append(name)
+        return sorted(jobs.values())
+
+
+class Sharing(DataflowTest):
+    def test_connected_views_have_one_job_and_one_time(self):
+        self.sql("""CREATE TABLE feed (id BIGINT, cents TINYINT) WITH ('connector' = 'datagen', 'rows-per-second' = '200');
+            CREATE MATERIALIZED VIEW orders AS SELECT id, cents FROM feed;
+            CREATE MATERIALIZED VIEW paid AS SELECT id, COUNT(*) AS n FROM orders GROUP BY id;
+            CREATE VIEW joined AS SELECT o.id, p.n FROM orders o LEFT JOIN paid p ON o.id = p.id;
+            CREATE MATERIALIZED VIEW unpaid AS SELECT id FROM joined WHERE n IS NULL""")
+        self.assertEqual(self.views_by_job(), [["orders", "paid", "unpaid"]])
+        self.assertIn(["joined", "view", "materialized view 'unpaid'"], self.sql("SHOW DEPENDENCIES"))
+        self.refused("DROP MATERIALIZED VIEW paid", "is used by")
+        self.refused("ALTER MATERIALIZED VIEW orders AS SELECT id, n AS cents FROM paid", "defined in terms of itself")
+        self.sql("ALTER VIEW joined AS SELECT o.id, p.n FROM orders o LEFT JOIN paid p ON p.id = o.id")
+
+        # The table cannot be read again, and no view has this column.
+        notices = self.attempt("CREATE MATERIALIZED VIEW later AS SELECT id, PROCTIME() > NOW() AS x FROM feed")["notices"]
+        self.assertRegex(" ".join(notices), "has a separate job.*there is no backfill")
+        self.assertIn("shares job 1 with 2 other views", self.weir("rescale", "paid", "2"))
+        self.assertEqual(self.sql("SELECT COUNT(*), (SELECT COUNT(*) FROM orders) - (SELECT SUM(n) FROM paid) FROM unpaid"), [["0", "0"]])
+        self.assertIn("keeps its other views", self.weir("cancel", "unpaid"))
+        self.sql("DROP MATERIALIZED VIEW paid CASCADE")
+        self.assertEqual(self.views_by_job(), [["later"], ["orders"]])
+        self.sql("DROP TABLE feed CASCADE")
+        self.assertEqual(self.views_by_job(), [])
+
+    def test_a_view_keeps_its_watermark_and_merges_the_jobs_that_it_reads(self):
+        self.create_table("clicks", "page INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts")
+        self.create_table("pages", "id INT, title STRING")
+        self.write("clicks", *({"page": 1, "ts": f"2026-03-01 10:0{minute}:30"} for minute in (0, 0, 1)))
+        self.write("pages", {"id": 1, "title": "home"})
+        self.sql("""CREATE MATERIALIZED VIEW events AS SELECT * FROM clicks; CREATE MATERIALIZED VIEW titles AS TABLE pages;
+            CREATE MATERIALIZED VIEW per_minute AS SELECT page, COUNT(*) AS n
+              FROM TABLE(TUMBLE(TABLE events, DESCRIPTOR(ts), INTERVAL '1' MINUTE)) GROUP BY page, window_start, window_end""")
+        self.assertEqual(self.views_by_job(), [["events", "per_minute"], ["titles"]])
+        self.sql("CREATE MATERIALIZED VIEW named AS SELECT title, n FROM per_minute JOIN titles ON page = id")
+        self.assertEqual(self.views_by_job(), [["events", "named", "per_minute", "titles"]])
+        self.write("clicks", {"page": 1, "ts": "2026-03-01 10:05:00"})
+        self.await_rows("TABLE named", [["home", 2], ["home", 1]])
+
+    def test_separate_views_move_into_one_job(self):
+        self.create_sales()
+        self.sell()
+        own = "WITH ('dataflow' = 'own')"
+        self.sql(f"CREATE MATERIALIZED VIEW by_shop {own} AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
+        self.await_by_rest()
+        self.weir("stop", "by_shop", "--wait")
+        self.wait_until(lambda: "whose job 1 is stopped" in str(self.attempt("TABLE by_rest")), "the notice")
+        script = self.script("same.sql", f"CREATE MATERIALIZED VIEW by_rest AS {BY_REST};")
+        self.assertIn("will belong to the new script", self.weir("upgrade", "by_rest", script, "--dry-run"))
+        self.sql("ALTER MATERIALIZED VIEW by_shop SET ('dataflow' = 'shared')")
+        self.assertEqual(self.views_by_job(), [["by_rest", "by_shop"]])
+        self.refused(f"ALTER MATERIALIZED VIEW by_rest SET {own[5:]}", "shares job 1")
+        self.sell()
+        self.await_by_rest()
+
+    @long_only
+    def test_concurrent_statements_all_take_effect(self):
+        self.create_sales()
+        self.sell()
+        self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}")
+        statements = [f"CREATE MATERIALIZED VIEW v{i} AS SELECT SUM(qty) + {i} FROM by_shop" for i in range(6)]
+        with ThreadPoolExecutor(6) as pool:
+            list(pool.map(self.sql, statements))
+            list(pool.map(self.sql, [f"ALTER MATERIALIZED VIEW v{i} AS SELECT SUM(qty) - {i} FROM by_shop" for i in range(6)]))
+        self.assertEqual(len(self.views_by_job()), 1)
+        self.await_rows("SELECT * FROM v0, v1, v2, v3, v4, v5", [[self.qty.total() - i for i in range(6)]])
+        with ThreadPoolExecutor(6) as pool:
+            list(pool.map(self.sql, [f"DROP MATERIALIZED VIEW v{i}" for i in range(6)]))
+        self.assertEqual(self.views_by_job(), [["by_shop"]])
+
+    @needs_psql
+    def test_a_transaction_changes_several_views_at_once(self):
+        self.create_table("t", "k INT, x INT")
+        self.write("t", {"k": 1, "x": 4}, {"k": 1, "x": 5})
+        self.sql("CREATE MATERIALIZED VIEW a AS SELECT k, MAX(x) AS x FROM t GROUP BY k; CREATE MATERIALIZED VIEW b AS SELECT x FROM a")
+        rename = "ALTER MATERIALIZED VIEW a AS SELECT k, sum(x) AS total FROM t GROUP BY k;"
+        follow = "ALTER MATERIALIZED VIEW b AS SELECT total FROM a;"
+        rows, errors = self.psql(f"""{rename}
+            BEGIN; {rename} COMMIT; TABLE b;
+            BEGIN; {rename} {follow} ROLLBACK; TABLE b;
+            SET weir.transactional_ddl = on;
+            BEGIN; {rename} {follow} SAVEPOINT s; CREATE MATERIALIZED VIEW c AS TABLE b; ROLLBACK TO s; TABLE b; COMMIT; TABLE b;""")
+        self.assertEqual(rows, ["5", "5", "5", "9"], errors)
+        self.assertRegex(errors, "(?s)^ERROR.*in one transaction.*waits for COMMIT.*ERROR.*column 'x'")
+        self.assertEqual(errors.count("ERROR"), 2, errors)
+        self.assertNotIn("not rolled back", errors)
+        self.assertEqual(self.views_by_job(), [["a", "b"]])
+
+
+class Failures(DataflowTest):
+    def test_a_failing_view_is_suspended_with_its_dependents(self):
+        self.create_table("t", "k INT, x INT")
+        self.write("t", {"k": 1, "x": 5})
+        self.sql("""CREATE MATERIALIZED VIEW shares WITH ('parallelism.default' = '2') AS SELECT k, SUM(100 / x) AS s FROM t GROUP BY k;
+            CREATE MATERIALIZED VIEW best AS SELECT MAX(s) FROM shares; CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM t""")
+        self.write("t", {"k": 1, "x": 0}, {"k": 2, "x": 2})
+        self.await_rows("TABLE counted", [[3]])
+        self.wait_until(lambda: not self.attempt("TABLE counted")["notices"] and self.attempt("TABLE best")["notices"], "the notices")
+        for view, rows in ("shares", [["1", "20"]]), ("best", [["20"]]):
+            result = self.attempt(f"TABLE {view}")
+            self.assertEqual(result["rows"], rows)
+            self.assertRegex(result["notices"][0], f"'{view}' is stale, because the query of 'shares' has failed")
+        self.assertIn("by zero", self.attempt("SHOW CREATE MATERIALIZED VIEW shares")["notices"][0])
+        self.refused("CREATE MATERIALIZED VIEW more AS TABLE best", "has failed")
+        self.refused("ALTER MATERIALIZED VIEW shares REFRESH", "by zero")
+        self.sql("CREATE MATERIALIZED VIEW summed AS SELECT SUM(x) FROM t")
+        self.restart(0)
+        self.await_rows("SELECT * FROM best, summed", [[20, 7]])
+        self.sql("ALTER MATERIALIZED VIEW shares AS SELECT k, SUM(100 / NULLIF(x, 0)) AS s FROM t GROUP BY k")
+        self.await_rows("TABLE best", [[50]])
+        self.wait_until(lambda: not self.attempt("TABLE best")["notices"], "the end of the notice")
+
+
+class Meaning(DataflowTest):
+    @needs_psql
+    def test_a_view_has_the_rows_of_its_query(self):
+        self.create_table("t", "k STRING, x INT, big INT, price DOUBLE, d DATE, wrapped AS big + big")
+        self.write("t", *({"k": "a;", "x": x, "big": 2 * 10**9, "price": price, "d": "2026-03-01"} for x, price in ((4, 1.25), (5, 1.5))))
+        queries = [
+            "SELECT avg(x), sum(big), sum(x), round(sum(price)::numeric, 2), max(extract(dow from d)), min(wrapped) FROM base",
+            "SELECT count(*) FROM base /* none */ WHERE x > 9 OR k = $$b;$$",
+            "SELECT DISTINCT ON (k) k, x::text, d + interval '1 day', d - d, to_jsonb(x), interval '2 days' FROM base ORDER BY k, x DESC",
+        ]
+        _, errors = self.psql(
+            "CREATE MATERIALIZED VIEW base AS TABLE t;"
+            + "".join(f"CREATE MATERIALIZED VIEW v{i} AS {query};" for i, query in enumerate(queries))
+        )
+        self.assertEqual(errors, "")
+        stored, _ = self.psql("TABLE v0; TABLE v1; TABLE v2;")
+        self.assertEqual(stored, self.psql(";".join(queries))[0])
+        self.assertRegex(stored[0], r"^4\.50*\|4000000000\|9\|2\.75\|0\|-294967296$")
+        self.assertIn("/* none */", self.sql("SHOW CREATE MATERIALIZED VIEW v1")[0][0])
+
+        rows, errors = self.psql("""CREATE MATERIALIZED VIEW flink WITH ('dialect' = 'flink') AS SELECT avg(x) FROM base; TABLE flink;
+            CREATE MATERIALIZED VIEW padded AS SELECT DISTINCT CAST(k AS CHAR(3)) || '.' FROM base; TABLE padded;
+            CREATE MATERIALIZED VIEW v AS SELECT current_setting('TimeZone') FROM base;
+            CREATE MATERIALIZED VIEW v AS SELECT x FROM base WHERE d > current_date OR x = 4;""")
+        self.assertEqual(rows, ["4", "a; ."], errors)
+        self.assertRegex(errors, "(?s)follows Flink's rules.*the settings of a session.*only as a conjunct")
+
+    @needs_psql
+    def test_rows_enter_and_leave_as_time_passes(self):
+        self.create_table("t", "id INT, ts TIMESTAMP(3)")
+        now = datetime.now(UTC).replace(tzinfo=None)
+        _, errors = self.psql("""CREATE MATERIALIZED VIEW recent AS SELECT id FROM t WHERE ts > now() - interval '1 hour';
+            CREATE MATERIALIZED VIEW due AS SELECT count(*) FROM t WHERE extract(epoch FROM ts) <= extract(epoch FROM now());""")
+        self.assertEqual(errors, "")
+        offsets = [timedelta(hours=-2), timedelta(minutes=-1), timedelta(days=1)]
+        self.write("t", *({"id": i, "ts": str(now + offset)[:19]} for i, offset in enumerate(offsets)))
+        self.await_rows("SELECT id, count FROM recent, due", [[1, 2], [2, 2]])
+        soon = datetime.now(UTC).replace(tzinfo=None) + timedelta(seconds=3)
+        self.write("t", *[{"id": 3, "ts": str(soon - timedelta(hours=1))[:19]}] * 2, {"id": 4, "ts": str(soon)[:19]})
+        self.restart(0)
+        self.await_rows("SELECT id, count FROM recent, due", [[1, 5], [2, 5], [4, 5]])
+
+
+if __name__ == "__main__":
+    unittest.main()
