@@ -212,14 +212,9 @@ class Cost(Pgbench):
 
         self.weir("submit", self.script("all.sql", statements))
         self.wait_until(lambda: "rows" in self.attempt("TABLE v1"), "the script's views")
-        fresh = self.usage()
-        # After a restart or a change, views record their changes for five minutes in case that subscribers return.
-        [worker] = self.workers()
-        os.kill(worker, signal.SIGKILL)
-        self.wait_until(lambda: self.workers() not in ([], [worker]) and "rows" in self.attempt("TABLE v1"), "the restart")
-        restarted = self.usage()
-        print(f"processor seconds and MiB: {stored} for stored views, {fresh} for a script, {restarted} after its restart")
-        self.assertLess(stored[1], 1.5 * restarted[1])
+        script = self.usage()
+        print(f"processor seconds and MiB: {stored} for stored views, {script} for a script")
+        self.assertLess(stored[1], 1.5 * script[1])
 
 
 class ExistingInput(CatalogTest):

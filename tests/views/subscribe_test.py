@@ -121,6 +121,27 @@ class Subscribing(ViewTest):
         idle.connect(2).follow_to(self.shops())
         self.assertEqual([subscriber.resets for subscriber in (steady, returning, absent, idle)], [1] * 4)
 
+    def test_subscribers_of_a_quiet_view_return_after_restarts_and_many_checkpoints(self):
+        self.start_nodes(1)
+        self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "2")
+        self.sell()
+        self.wait_for_shops()
+        early, late = (Subscriber(self, "by_shop").connect() for _ in range(2))
+        for subscriber in early, late:
+            subscriber.follow_to(self.shops())
+            subscriber.close()
+        for turn in range(3):
+            self.weir("upgrade", "shops", self.script("shops.sql", VIEWS.replace("shop, qty FROM", f"shop, qty AS qty{turn} FROM")))
+            for _ in range(4):
+                self.sell()
+                self.wait_for_shops()
+            if turn == 1:
+                early.connect().follow_to(self.shops())
+                early.close()
+        for subscriber in early, late:
+            subscriber.connect().follow_to(self.shops())
+        self.assertEqual((early.resets, late.resets), (1, 1))
+
     def test_a_subscriber_is_told_when_it_cannot_continue(self):
         self.start_nodes(1)
         self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "1")

@@ -15,27 +15,15 @@ constexpr const char* kCorruptViewLog = "the change log of a materialized view i
 }  // namespace
 
 void ViewLog::adopt(Slot slot, ProcessingTime now) {
-  const RowKey row = key_in(table_.key(slot).hash, row_in(slot));
-  const auto stamp = stored_as<std::uint64_t>(table_.key(slot).bytes.substr(row.bytes.size()), kCorruptViewLog);
+  const auto stamp = stored_as<std::uint64_t>(table_.key(slot).bytes.substr(row_in(slot).size()), kCorruptViewLog);
   is_subscribed_ = is_subscribed_ || stamp % 2 == 1;
-  Segment& segment = segments_.try_emplace(stamp / 2, Segment{now}).first->second;
-  segment.entries.push_back({static_cast<std::uint32_t>(row.hash), slot});
-  segment.digest += digest_of_row(row.hash, difference_in(slot));
-  segment.bytes += row.bytes.size() + kViewLogEntryBytes;
-  bytes_ += row.bytes.size() + kViewLogEntryBytes;
+  last_restored_ = std::max<CheckpointId>(last_restored_, stamp / 2);
+  list(stamp / 2, slot, now);
 }
 
 void ViewLog::append(CheckpointId checkpoint, const std::vector<CountChange>& changes, ProcessingTime now) {
   if (segments_.contains(checkpoint)) return;
-  const std::uint64_t stamp = checkpoint * 2 + (is_subscribed_ ? 1 : 0);
-  std::string key;
-  for (const CountChange& change : changes) {
-    const RowKey row = table_.key(change.slot);
-    key.assign(row.bytes).append(reinterpret_cast<const char*>(&stamp), sizeof stamp);
-    const Slot slot = table_.find_or_add(key_in(row.hash, key), sizeof(Value)).first;
-    table_.store(slot, Value{.difference = change.difference});
-    adopt(slot, now);
-  }
+  for (const CountChange& change : changes) add(checkpoint, table_.key(change.slot), change.difference, now);
 }
 
 void ViewLog::trim(ProcessingTime now) {
@@ -43,10 +31,29 @@ void ViewLog::trim(ProcessingTime now) {
     const Segment& oldest = segments_.begin()->second;
     if (now - oldest.logged < kLeastLogAge) return;
     if (now - oldest.logged <= kChangeRetention && (bytes_ <= kMostViewLogBytes || segments_.size() <= kLeastLogSegments)) return;
-    for (const Entry& entry : oldest.entries) table_.erase(entry.slot);
-    bytes_ -= oldest.bytes;
-    segments_.erase(segments_.begin());
+    erase(segments_.begin());
   }
+}
+
+/// The first segment is the result of the previous merge. Waiting until the others are as large keeps the cost per change constant.
+std::optional<CheckpointId> ViewLog::merge_until(CheckpointId checkpoint) {
+  if (checkpoint <= last_restored_) return std::nullopt;
+  const auto first = segments_.upper_bound(last_restored_);
+  const auto end = segments_.upper_bound(checkpoint);
+  if (first == end || summarized(first->first, {checkpoint}).changes_bytes < first->second.bytes) return std::nullopt;
+  const CheckpointId unreachable = first->first;
+  const ProcessingTime logged = std::prev(end)->second.logged;
+  std::map<std::pair<std::uint64_t, std::string>, std::int64_t> differences;  // by the hash and bytes of the row
+  for (auto segment = first; segment != end; segment = erase(segment)) {
+    for (const Entry& entry : segment->second.entries) {
+      const RowKey row = key_in(table_.key(entry.slot).hash, row_in(entry.slot));
+      differences[{row.hash, std::string(row.bytes)}] += difference_in(entry.slot);
+    }
+  }
+  for (const auto& [row, difference] : differences) {
+    if (difference != 0) add(checkpoint, key_in(row.first, row.second), difference, logged);
+  }
+  return unreachable;
 }
 
 CutSummary ViewLog::summarized(CheckpointId after, CutSummary cut) const {
@@ -80,6 +87,30 @@ void ViewLog::read(CheckpointId after, const ChangeRange& range, std::string& pa
     }
     difference = 0;
   }
+}
+
+void ViewLog::add(CheckpointId checkpoint, const RowKey& row, std::int64_t difference, ProcessingTime now) {
+  const std::uint64_t stamp = checkpoint * 2 + (is_subscribed_ ? 1 : 0);
+  key_.assign(row.bytes).append(reinterpret_cast<const char*>(&stamp), sizeof stamp);
+  const Slot slot = table_.find_or_add(key_in(row.hash, key_), sizeof(Value)).first;
+  table_.store(slot, Value{.difference = difference});
+  list(checkpoint, slot, now);
+}
+
+/// Adds an entry of the table to the segment of its checkpoint.
+void ViewLog::list(CheckpointId checkpoint, Slot slot, ProcessingTime now) {
+  const RowKey row = key_in(table_.key(slot).hash, row_in(slot));
+  Segment& segment = segments_.try_emplace(checkpoint, Segment{now}).first->second;
+  segment.entries.push_back({static_cast<std::uint32_t>(row.hash), slot});
+  segment.digest += digest_of_row(row.hash, difference_in(slot));
+  segment.bytes += row.bytes.size() + kViewLogEntryBytes;
+  bytes_ += row.bytes.size() + kViewLogEntryBytes;
+}
+
+ViewLog::Segments::iterator ViewLog::erase(Segments::iterator segment) {
+  for (const Entry& entry : segment->second.entries) table_.erase(entry.slot);
+  bytes_ -= segment->second.bytes;
+  return segments_.erase(segment);
 }
 
 std::string_view ViewLog::row_in(Slot slot) const {

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -43,12 +44,15 @@ class ViewLog {
 
   static bool has_entry_in(const RowTable& table, Slot slot) { return table.value(slot).size() == sizeof(Value); }
 
-  /// Takes over an entry that is in the table already.
+  /// Takes over a restored entry.
   void adopt(Slot slot, ProcessingTime now);
   /// Logs the changes that lead up to a checkpoint.
   void append(CheckpointId checkpoint, const std::vector<CountChange>& changes, ProcessingTime now);
   /// Drops the changes that are too old or exceed the size limit.
   void trim(ProcessingTime now);
+  /// Replaces the changes that were logged since the restore, up to a checkpoint, by their net effect. No subscriber may have a position
+  /// among them. Returns the first checkpoint that can no longer be reached, or nothing if there is too little to gain.
+  std::optional<CheckpointId> merge_until(CheckpointId checkpoint);
 
   void set_subscribed() { is_subscribed_ = true; }
   bool is_subscribed() const { return is_subscribed_; }
@@ -76,13 +80,20 @@ class ViewLog {
     std::size_t bytes = 0;
   };
 
+  using Segments = std::map<CheckpointId, Segment>;
+
+  void add(CheckpointId checkpoint, const RowKey& row, std::int64_t difference, ProcessingTime now);
+  void list(CheckpointId checkpoint, Slot slot, ProcessingTime now);
+  Segments::iterator erase(Segments::iterator segment);
   std::string_view row_in(Slot slot) const;
   std::int64_t difference_in(Slot slot) const;
 
   RowTable& table_;
-  std::map<CheckpointId, Segment> segments_;
+  Segments segments_;
+  CheckpointId last_restored_ = 0;  // the newest of the restored segments
   std::size_t bytes_ = 0;
   bool is_subscribed_ = false;
+  std::string key_;  // reused by add()
 };
 
 }  // namespace weir::rows

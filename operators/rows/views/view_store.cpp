@@ -64,6 +64,16 @@ void ViewStore::on_barrier(CheckpointId checkpoint, ProcessingTime now) {
   history_.begin_epoch(checkpoint, now);
   log_changes(now);
   log_.trim(now);
+  merge_unread_changes();
+}
+
+/// Until a subscriber asks, nobody has a position after the restored checkpoint. The net change since then is therefore enough, and it is
+/// bounded by the size of the view.
+void ViewStore::merge_unread_changes() {
+  if (log_.is_subscribed() || cuts_.empty()) return;
+  const CheckpointId newest = cuts_.back().summary.checkpoint;
+  if (const std::optional<CheckpointId> first = log_.merge_until(newest))
+    std::erase_if(cuts_, [&](const KnownCut& cut) { return cut.summary.checkpoint >= *first && cut.summary.checkpoint < newest; });
 }
 
 void ViewStore::log_changes(ProcessingTime now) {

@@ -38,6 +38,7 @@ class ViewStore {
   RowTable::Options restore_hooks();
   void start(ProcessingTime now);
   void log_changes(ProcessingTime now);
+  void merge_unread_changes();
   std::vector<CutSummary> cuts_from(CheckpointId after, ProcessingTime now);
   std::optional<ViewPage> scan(PageWanted wanted, const ViewScan& scan, ProcessingTime now);
 
