@@ -139,10 +139,9 @@ std::string PostgresExecutor::run_command(Portal& portal) {
   const PostgresStatement& statement = portal.prepared->statement;
   switch (statement.kind) {
     case Kind::Weir: {
+      const std::vector<std::string> deferred = transaction_.deferred_definitions();
       std::string tag = backend_.change_catalog(statement.text);
-      const ViewEdits* const pending = transaction_.pending_edits();
-      const bool is_deferred = pending != nullptr && !pending->empty() && tag.ends_with(" MATERIALIZED VIEW") && !tag.starts_with("DROP");
-      has_changed_catalog_ = has_changed_catalog_ || !is_deferred;
+      has_changed_catalog_ = has_changed_catalog_ || transaction_.deferred_definitions() == deferred;
       return tag;
     }
     case Kind::Copy: {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/mapped.hpp>
 #include <weir/shell/postgres_error.hpp>
 
 namespace weir::shell {
@@ -41,6 +42,10 @@ std::shared_ptr<ReadSnapshot> PostgresTransaction::snapshot() {
     throw PostgresFailure("0A000", "live reads are not repeatable; use READ COMMITTED, or SET read = 'checkpoint'");
   if (!snapshot_) snapshot_ = QueryRunner::snapshot();
   return snapshot_;
+}
+
+std::vector<std::string> PostgresTransaction::deferred_definitions() const {
+  return mapped(scope_.edits, [](const ViewEdit& edit) { return edit.view.definition; });
 }
 
 void PostgresTransaction::commit() {

@@ -29,6 +29,8 @@ class PostgresTransaction {
 
   /// The edits of materialized views that wait for COMMIT. Null outside a transaction block.
   ViewEdits* pending_edits() { return status_ == Status::Idle ? nullptr : &scope_.edits; }
+  /// The new definitions in those edits.
+  std::vector<std::string> deferred_definitions() const;
 
   void begin() { status_ = Status::Open; }
   void commit();

@@ -247,6 +247,7 @@ class Roles(TokensTest):
                     may_be_gone = method != "GET" and (user != allowed[0] or re.search("{node}|withdraw|restore", path))
                     granted = [200, 201, 202, 204, *([404, 409] if may_be_gone else [])]
                     granted += [404] if path.startswith("catalog/code") else []  # the bundle is not the code of a function
+                    granted += [409] if path.endswith("/mirrors") else []  # the job mirrors no database
                     self.assertIn(status, granted if user in allowed else [401 if user == "nobody" else 403])
         for path in ("unknown", "jobs/2/unknown", "tokens/", "/internal/entries", "jobs/2/../../tokens"):
             self.assertEqual([self.status(user, "GET", path) for user in USERS[:4]], [401, 403, 403, 403], path)

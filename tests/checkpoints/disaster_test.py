@@ -27,7 +27,7 @@ class Disasters(DisasterTest):
         self.tokens["bob"] = self.api("admin", "POST", "tokens", {"name": "bob", "role": "developer"})["token"]
         self.create_sales()
         self.sql("CREATE SECRET entry AS 'open sesame'; CREATE FUNCTION twice(x INT) AS x * 2")
-        self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
+        self.sql(f"CREATE MATERIALIZED VIEW by_shop AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest WITH ('dataflow' = 'own') AS {BY_REST}")
         with self.rewinding(1):
             self.sell()
             self.await_by_rest()

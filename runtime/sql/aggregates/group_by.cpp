@@ -120,7 +120,7 @@ RelationFingerprint GroupBy::fingerprint(const Fingerprinter& plan) const {
   RelationFingerprint made{.columns = items_at(below.columns, spec_.keys)};
   made.base = hash_join(below.rows(), plan.of_ttl(spec_.time_to_live));
   made.base = combined_fingerprint(made.base, std::set(made.columns.begin(), made.columns.end()));
-  if (spec_.has_row_for_no_rows) made.base = hash_integer(made.base);
+  if (spec_.has_row_for_no_rows && !spec_.at_end) made.base = hash_integer(made.base);  // batch mode can resume streaming state
   if (spec_.windowing) made.base = hash_join(made.base, spec_.windowing->fingerprint(below));
   if (spec_.firing && plan.is_exact()) made.base = hash_join(made.base, plan.of_ttl(spec_.firing->allowed_lateness));
   for (const BoundAggregate& call : spec_.calls) {
