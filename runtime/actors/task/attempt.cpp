@@ -109,7 +109,8 @@ void Attempt::begin_round(const Manifest& manifest, std::uint64_t piece_bytes) {
 }
 
 void Attempt::preload(const StoredJob& piece) {
-  auto restored = restore_tasks(*options_.plan, piece);
+  if (round_begins_) sources_.emplace(options_.plan->graph, piece);
+  auto restored = restore_piece(*options_.plan, piece, sources_.value());
   pieces_.pop_front();
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
     if (!fresh_[task]) continue;

@@ -26,6 +26,7 @@
 #include <weir/actors/task_sampler.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/coordination/copy_rounds.hpp>
+#include <weir/coordination/shared_source_state.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/wire/worker_messages.hpp>
 
@@ -134,6 +135,7 @@ class Attempt {
   std::deque<Manifest> pieces_;  // of the round under way
   bool followed_ = false;
   bool round_begins_ = false;
+  std::optional<SharedSourceState> sources_;  // of the current round
   std::size_t preloading_ = 0;  // tasks
   std::map<OperatorTable, std::set<std::uint32_t>> recovered_;  // the tasks that need no parts of this round
   std::uint64_t preloaded_bytes_ = 0;

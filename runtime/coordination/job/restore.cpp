@@ -70,8 +70,8 @@ void add_fragment(BatchPtr fragment, std::vector<Element>& batches) {
 
 class Restorer {
  public:
-  Restorer(const Plan& plan, const StoredJob& stored)
-      : plan_(plan), stored_(stored), sources_(plan.graph, stored), unchanged_(same_parallelism()), tasks_(plan.tasks.size()) {}
+  Restorer(const Plan& plan, const StoredJob& stored, const SharedSourceState& sources)
+      : plan_(plan), stored_(stored), sources_(sources), unchanged_(same_parallelism()), tasks_(plan.tasks.size()) {}
 
   std::vector<RestoredTask> run() {
     check();
@@ -324,7 +324,7 @@ class Restorer {
 
   const Plan& plan_;
   const StoredJob& stored_;
-  const SharedSourceState sources_;
+  const SharedSourceState& sources_;
   const bool unchanged_;
   std::vector<RestoredTask> tasks_;
   std::map<const StateChunk*, std::vector<StateChunk>> dealt_;                                      // by new task
@@ -347,7 +347,13 @@ void StoredJob::add(const std::string& operator_name, const PartReference& part,
   own->chunks.push_back(std::move(chunk));
 }
 
-std::vector<RestoredTask> restore_tasks(const Plan& plan, const StoredJob& stored) { return Restorer(plan, stored).run(); }
+std::vector<RestoredTask> restore_tasks(const Plan& plan, const StoredJob& stored) {
+  return restore_piece(plan, stored, SharedSourceState(plan.graph, stored));
+}
+
+std::vector<RestoredTask> restore_piece(const Plan& plan, const StoredJob& piece, const SharedSourceState& sources) {
+  return Restorer(plan, piece, sources).run();
+}
 
 void combine_inputs(RestoredTask& restored, const TaskWiring& planned, const Wiring& wiring, std::uint32_t task) {
   const TaskWiring& wired = wiring.ends[task];

@@ -22,4 +22,8 @@ class SharedSourceState {
   std::set<std::string> shared_;
 };
 
+/// Like restore_tasks(), for a piece of a checkpoint (copy_rounds.hpp). `sources` is made from the round's first piece, which alone has
+/// the lists in which tables name their source.
+std::vector<RestoredTask> restore_piece(const Plan& plan, const StoredJob& piece, const SharedSourceState& sources);
+
 }  // namespace weir
