@@ -139,6 +139,7 @@ nav:
       - PostgreSQL (JDBC): connectors/postgres.md
       - PostgreSQL CDC: connectors/postgres-cdc.md
       - MySQL CDC: connectors/mysql-cdc.md
+      - Changes that a log does not list: connectors/unlogged-changes.md
       - Mirroring a database: connectors/mirror.md
       - Operating a mirror: connectors/mirror-operations.md
       - Mirroring into Iceberg: connectors/mirror-iceberg.md

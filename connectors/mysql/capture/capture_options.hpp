@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include <weir/connectors/row_keeping.hpp>
 #include <weir/connectors/source_options.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/mysql/mysql_server.hpp>
@@ -64,7 +65,11 @@ class NamePattern {
   Expression expression_;
 };
 
+class RowKeeper;
 class ScanOutput;
+
+/// The name of the scan that reads the parents of kept tables (keeping_policy.hpp).
+inline constexpr const char* kParentScan = "\1parents";
 
 /// A set of tables that are read into one stream.
 struct Scan {
@@ -88,7 +93,9 @@ struct Scan {
   /// Set if no option names the server's time zone: converts milliseconds to local time in the zone that the output uses instead.
   std::function<std::int64_t(std::int64_t)> assumed_zone = {};
   std::vector<std::string> instant_columns = {};  // those of `columns` that the output reads as instants
+  databases::RowKeeping keeping = databases::RowKeeping::Never;
 
+  bool reads_parents() const { return name == kParentScan; }
   bool is_one_table() const { return database.is_literal() && table.is_literal(); }
 };
 
@@ -100,6 +107,8 @@ struct CaptureOptions {
   std::string recovery_advice = {};                // LostPosition::way_on
   std::size_t batch_changes = 1024;                // a batch ends at the next opportunity after this many
   std::optional<MirrorSourceOptions> mirror = {};  // if there is one scan, of a whole database
+  /// Required if a scan keeps rows.
+  std::function<std::unique_ptr<RowKeeper>(const std::vector<Scan>&, OperatorState&)> make_keeper = {};
 };
 
 }  // namespace mysql::cdc

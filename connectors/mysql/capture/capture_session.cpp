@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/encoding/ascii.hpp>
+#include <weir/mysql/keeping_policy.hpp>
 
 namespace weir::mysql::cdc {
 namespace {
@@ -14,11 +15,13 @@ NamePattern::Case name_case(const SourceServer& server) {
 }  // namespace
 
 bool CaptureSession::selects(const Scan& scan, const std::string& database) const {
+  if (scan.reads_parents()) return false;
   const bool is_system = database == "mysql" || database == "sys" || database == "information_schema" || database == "performance_schema";
   return (scan.database.is_literal() || !is_system) && scan.database.matches(database, name_case(server));
 }
 
 bool CaptureSession::selects(const Scan& scan, const TableName& name) const {
+  if (scan.reads_parents()) return kept_parents().contains(name);
   return selects(scan, name.database) && scan.table.matches(name.table, name_case(server)) &&
          (scan.table.is_literal() || databases::is_selected(scan.filter, {}, name.table));
 }
@@ -62,6 +65,21 @@ Ancestors CaptureSession::ancestors(const TrackedTable& table) const {
   return found;
 }
 
+/// The capture tracks the DDL only of the databases that it reads.
+bool CaptureSession::can_follow(const TableName& child, const ForeignKey& key) const {
+  return key.cascades() && key.parent.database == child.database && !server.logs_cascades();
+}
+
+std::set<TableName> CaptureSession::kept_parents() const {
+  std::set<TableName> parents;
+  for (const auto& [text, table] : state.tables) {
+    for (const ForeignKey& key : table.schema.foreign_keys) {
+      if (can_follow(table.name, key) && table.is_kept()) parents.insert(key.parent);
+    }
+  }
+  return parents;
+}
+
 bool CaptureSession::holds_tables() const { return options.mirror && options.mirror->table_errors != TableErrors::Fail; }
 
 void CaptureSession::emit(const Scan& scan, const TableName& name, DatabaseAction action, std::string_view definition) {
@@ -84,6 +102,7 @@ void CaptureSession::flush() {
   const std::size_t bytes = batch.rows.capacity() + batch.entries.capacity() * sizeof(CapturedBatch::Entry);
   feed.push(std::exchange(batch, std::move(next)), bytes, [this] { measure_lag(); });
   update.apply_to(capture.published);
+  KeepingPolicy(*this).relieve_overflow();
 }
 
 void CaptureSession::measure_lag() {

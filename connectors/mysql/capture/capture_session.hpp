@@ -13,7 +13,7 @@
 
 namespace weir::mysql::cdc {
 
-/// What outlasts the connections. The task reads only the atomic members.
+/// What outlasts the connections. The task uses only the atomic members and `overflow`.
 struct Capture {
   const CaptureOptions& options;
   std::string name;  // of the source
@@ -24,6 +24,7 @@ struct Capture {
   std::atomic<std::int64_t> lag_ms = 0;
   JobGeneration generation = {};
   databases::ReaderMailbox* mailbox = nullptr;  // of a mirror
+  databases::KeepingOverflow overflow = {};
 
   /// Connects and reads until the task stops. Returns only in the mode SnapshotOnly.
   void run(Feed<CapturedBatch>& feed);
@@ -52,6 +53,10 @@ class CaptureSession {
   TrackedTable& edit(const TableName& name);
   void forget(const TableName& name);
   Ancestors ancestors(const TrackedTable& table) const;
+  /// Whether a foreign key has unlogged cascades that the task could apply to kept rows.
+  bool can_follow(const TableName& child, const ForeignKey& key) const;
+  /// The tables that the scan of parents selects.
+  std::set<TableName> kept_parents() const;
 
   /// Whether a mirror holds a table that it cannot capture, instead of failing.
   bool holds_tables() const;

@@ -36,6 +36,7 @@ class CaptureSplit : public LogSplits, public SourceTransactions {
   CaptureState* state_ = nullptr;                      // null in the other tasks
   std::shared_ptr<databases::ReaderMailbox> mailbox_;  // these two of a mirror; owned with the reader
   std::shared_ptr<databases::MirrorControl> control_;
+  std::shared_ptr<RowKeeper> keeper_;  // of SQL's tables; owned with the reader
 };
 
 /// T is the record of the first scan.

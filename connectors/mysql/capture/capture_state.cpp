@@ -1,5 +1,9 @@
 #include <weir/mysql/capture_state.hpp>
 
+#include <algorithm>
+
+#include <weir/mysql/capture_options.hpp>
+
 namespace weir::mysql::cdc {
 namespace {
 
@@ -17,6 +21,14 @@ void apply_entries(const auto& changes, auto& entries) {
 }
 
 }  // namespace
+
+bool TrackedTable::is_kept() const {
+  return std::ranges::any_of(scans, [](const auto& scan) { return scan.second.keeps_rows; });
+}
+
+bool TrackedTable::has_emitted_rows() const {
+  return std::ranges::any_of(scans, [](const auto& scan) { return scan.first != kParentScan && scan.second.has_rows(); });
+}
 
 bool CaptureState::is_copying() const {
   for (const auto& [name, table] : tables) {

@@ -31,8 +31,10 @@ struct ScanProgress {
   std::string last_key = {};
   std::vector<std::string> order_columns = {};
   std::string order_signature = {};
-  std::string definition = {};  // packed; the last one that the scan has seen
-  bool has_stale_rows = false;  // the results keep rows that the source has changed without logging them
+  std::string definition = {};       // packed; the last one that the scan has seen
+  bool has_stale_rows = false;       // the results keep rows that the source has changed without logging them
+  bool keeps_rows = false;           // the task has a copy of the emitted rows; see keeping_policy.hpp
+  std::string kept_definition = {};  // packed; of the columns in that copy. It stays when the copy is given up.
 
   // These concern only mirrors.
   bool in_background = false;  // the other tables do not wait for its copy
@@ -43,7 +45,7 @@ struct ScanProgress {
   bool has_rows() const { return !is_suspended() && (!is_copying || !last_key.empty()); }
 };
 WEIR_LAZY_RECORD(ScanProgress, is_copying, has_copied_rows, has_sent_copy_begin, last_key, order_columns, order_signature, definition,
-                 has_stale_rows, in_background, is_skipped, fault);
+                 has_stale_rows, keeps_rows, kept_definition, in_background, is_skipped, fault);
 
 /// A table that a scan reads, or one that was created beside such tables and may be renamed to one of them.
 struct TrackedTable {
@@ -52,6 +54,10 @@ struct TrackedTable {
   bool is_known = false;  // whether `schema` is certain
   TableSchema schema;
   std::map<std::string, ScanProgress> scans;
+
+  bool is_kept() const;
+  /// Whether a scan with an output has emitted rows of the table, or would emit its changes.
+  bool has_emitted_rows() const;
 };
 WEIR_LAZY_RECORD(TrackedTable, name, exists, is_known, schema, scans);
 

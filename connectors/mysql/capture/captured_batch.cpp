@@ -7,16 +7,19 @@
 
 namespace weir::mysql::cdc {
 
-RowShape::RowShape(const Scan& scan, TableName name, const TableSchema& schema, const std::vector<std::string>& order_columns)
+RowShape::RowShape(const Scan& scan, TableName name, const TableSchema& schema, const std::vector<std::string>& order_columns,
+                   const std::vector<std::string>& other_columns)
     : scan(&scan), name(std::move(name)) {
   targets = mapped(scan.columns, [&](const std::string& column) { return schema.follow(column); });
   for (const std::string& column : order_columns) {
     if (const auto source = schema.follow(column)) order.push_back(*source);
   }
   const auto key_sources = mapped(schema.key, [&](const std::string& column) { return schema.find(column); });
+  const auto others = mapped(other_columns, [&](const std::string& column) { return schema.follow(column); });
   for (std::uint32_t source = 0; source < schema.columns.size(); ++source) {
     const bool is_key = std::ranges::count(key_sources, std::optional(source)) > 0;
-    const bool is_needed = is_key || std::ranges::count(targets, std::optional(source)) + std::ranges::count(order, source) > 0;
+    const bool is_needed = is_key || std::ranges::count(targets, std::optional(source)) + std::ranges::count(order, source) > 0 ||
+                           std::ranges::count(others, std::optional(source)) > 0;
     const bool is_last_chance = columns.empty() && source + 1 == schema.columns.size();  // an empty text means that there is no row
     if (!scan.is_mirror && !is_needed && !is_last_chance) continue;
     const auto position = static_cast<std::uint32_t>(columns.size());

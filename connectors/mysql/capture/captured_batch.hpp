@@ -7,9 +7,12 @@
 
 namespace weir::mysql::cdc {
 
+struct CascadeRules;
+
 /// The columns that the packed rows of one table have for one scan. They are in the table's order.
 struct RowShape {
-  RowShape(const Scan& scan, TableName name, const TableSchema& schema, const std::vector<std::string>& order_columns = {});
+  RowShape(const Scan& scan, TableName name, const TableSchema& schema, const std::vector<std::string>& order_columns = {},
+           const std::vector<std::string>& other_columns = {});
 
   const Scan* scan;
   TableName name;
@@ -18,6 +21,8 @@ struct RowShape {
   std::vector<std::optional<std::uint32_t>> targets;  // for each column of the scan, its position in `columns` if the table has it
   std::vector<std::uint32_t> order;                   // the same for the order of a copy; missing columns are left out
   std::vector<std::uint32_t> key;                     // the positions of those that belong to the primary key, ascending
+  bool is_kept = false;
+  std::shared_ptr<const CascadeRules> cascades;  // only for the scan of parents
 
   bool changes_key(std::string_view before, std::string_view after) const;
 };

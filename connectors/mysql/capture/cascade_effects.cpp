@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/encoding/ascii.hpp>
+#include <weir/mysql/keeping_policy.hpp>
 
 namespace weir::mysql::cdc {
 namespace {
@@ -34,7 +35,12 @@ void CascadeEffects::find_effects() {
     if (table.scans.empty() || table.schema.foreign_keys.empty()) continue;
     const std::optional<databases::Suspicion> suspicion = session_.options.mirror ? suspicion_of(table.schema) : std::nullopt;
     if (session_.options.mirror && !suspicion) continue;
-    for (auto& [parent, columns] : session_.ancestors(table)) effects_.emplace(parent, Effect{table.name, std::move(columns), suspicion});
+    std::set<std::string> followers;
+    for (const auto& [scan, progress] : table.scans) {
+      if (KeepingPolicy(session_).follows_cascades(table, session_.scan(scan))) followers.insert(scan);
+    }
+    for (auto& [parent, columns] : session_.ancestors(table))
+      effects_.emplace(parent, Effect{table.name, std::move(columns), suspicion, followers});
   }
 }
 
@@ -45,15 +51,24 @@ bool CascadeEffects::has_effects(const TableName& parent) {
 
 void CascadeEffects::on_change(const TableName& parent, const RowShape* shape, std::string_view before, std::string_view after) {
   for (auto [entry, end] = effects_.equal_range(parent); entry != end; ++entry) {
-    const auto& [child, columns, suspicion] = entry->second;
+    const auto& [child, columns, suspicion, followers] = entry->second;
     if (shape != nullptr && !may_cascade(columns, *shape, before, after)) continue;
-    const auto is_intact = [](const auto& scan) { return scan.second.has_rows() && !scan.second.has_stale_rows; };
     if (suspicion) {
       session_.capture.mailbox->suspect(databases::table_id({}, child.table), *suspicion);
-    } else if (std::ranges::any_of(session_.find(child)->scans, is_intact)) {
-      for (auto& [scan, progress] : session_.edit(child).scans) progress.has_stale_rows = progress.has_stale_rows || progress.has_rows();
+      continue;
+    }
+    for (const auto& [scan, progress] : session_.find(child)->scans) {
+      if (!progress.has_rows()) continue;
+      if (progress.keeps_rows && progress.is_copying && !after.empty()) disturbed_copies_.emplace(child, scan);
+      else if (scan != kParentScan && !followers.contains(scan)) KeepingPolicy(session_).on_missed_cascade(child, scan, parent);
     }
   }
+}
+
+void CascadeEffects::restart_copies() {
+  for (const auto& [table, scan] : std::exchange(disturbed_copies_, {}))
+    KeepingPolicy(session_).copy_again(session_.edit(table), session_.scan(scan),
+                                       "may have got other keys by a cascade during its snapshot");
 }
 
 void CascadeEffects::suspect_all() {

@@ -1,5 +1,6 @@
 // The log lacks the rows that a cascading foreign key changes. A mirror's target repeats the cascade, but not exactly if it compares strings
-// by another collation, or has virtual columns; the mirror then verifies the table. Any other scan keeps stale rows, and says so.
+// by another collation, or has virtual columns; the mirror then verifies the table. The task repeats the cascade on kept
+// rows. Any other scan has stale rows, and says so.
 #pragma once
 
 #include <weir/mysql/capture_session.hpp>
@@ -17,6 +18,8 @@ class CascadeEffects {
   bool has_effects(const TableName& parent);
   /// For such a table. `shape` is null for a deletion whose row is not decoded.
   void on_change(const TableName& parent, const RowShape* shape, std::string_view before, std::string_view after);
+  /// Call it after the rows of an event. A cascade may have moved rows between the copied part of a kept table and the rest.
+  void restart_copies();
   /// The requests for verifications do not outlast the task, so a mirror repeats them when it connects.
   void suspect_all();
 
@@ -25,13 +28,15 @@ class CascadeEffects {
     TableName child;
     std::set<std::string> columns;
     std::optional<databases::Suspicion> suspicion;  // for a mirror
+    std::set<std::string> followers;                // the scans whose kept rows follow the cascade
   };
 
   void find_effects();
 
   CaptureSession& session_;
   std::uint64_t version_ = 0;
-  std::multimap<TableName, Effect> effects_;  // by parent
+  std::multimap<TableName, Effect> effects_;                      // by parent
+  std::set<std::pair<TableName, std::string>> disturbed_copies_;  // with their scans
 };
 
 }  // namespace weir::mysql::cdc

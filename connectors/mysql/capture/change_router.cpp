@@ -86,7 +86,10 @@ std::optional<TableSchema> ChangeRouter::schema_for(const TableName& name, const
   if (table == nullptr || std::ranges::all_of(table->scans, is_suspended)) return std::nullopt;
   if (table->is_known && table->schema.matches(logged)) return table->schema;
   if (table->is_known) schemas_.policy().on_unknown_schema(session_.edit(name));
-  if (std::ranges::none_of(table->scans, [](const auto& scan) { return scan.second.has_rows(); })) return std::nullopt;
+  if (!table->has_emitted_rows()) {
+    if (table->is_kept()) KeepingPolicy(session_).on_missed_changes(session_.edit(name));
+    return std::nullopt;
+  }
   if (logged.front().name.empty())
     throw session_.capture.lost(
         "table '" + name.text() + "' of " + session_.server.title(), PositionLoss::Replaced,
@@ -132,7 +135,7 @@ void ChangeRouter::bind(MappedTable& mapped) {
     const Scan& scan = session_.scan(name);
     const bool mirrors_by_key = scan.is_mirror && !schema->key.empty();
     if (progress.is_copying && progress.order_columns.empty() && !mirrors_by_key) continue;
-    const auto shape = std::make_shared<RowShape>(scan, mapped.name, *schema, progress.order_columns);
+    const auto shape = KeepingPolicy(session_).shape_of(scan, mapped.name, *schema, progress);
     mapped.bindings.push_back({&progress, shape, make_decoder(*shape, logged), CopyOrder(progress, *shape), mirrors_by_key});
   }
 }
@@ -151,6 +154,7 @@ void ChangeRouter::route_rows(const binlog::Event& event, Transaction& transacti
   if (mapped.bindings.empty()) return;
   if (!rows.is_complete) return schemas_.policy().on_unreadable_write(session_.edit(mapped.name), "binlog_row_image = FULL");
   for (Binding& binding : mapped.bindings) {
+    if (binding.shape->cascades && !binding.shape->is_kept && !rows.has_before) continue;  // an insertion does not cascade
     if (rows.columns != binding.decoder.columns()) binlog::fail_malformed("a row event does not match its table map");
     ChangeGroup& group =
         session_.batch.groups.emplace_back(ChangeGroup{binding.shape, {event.seconds * std::int64_t{1000}}, {}, rows.skips_foreign_keys});
@@ -162,6 +166,7 @@ void ChangeRouter::route_rows(const binlog::Event& event, Transaction& transacti
     decode(mapped, binding, rows, transaction);
     if (session_.batch.entries.size() == entries) session_.batch.groups.pop_back();
   }
+  cascades_.restart_copies();
 }
 
 void ChangeRouter::decode(const MappedTable& mapped, Binding& binding, binlog::RowImages rows, Transaction& transaction) {

@@ -63,6 +63,7 @@ TableDefinition ScanPolicy::definition_of(const TrackedTable& table) const {
 
 void ScanPolicy::on_schema(TrackedTable& table, const std::vector<std::string>& rewritten) {
   ++session_.version;
+  keeping_.on_schema(table, rewritten);
   check_scans(table, rewritten);
   for (auto& [name, progress] : table.scans) {
     const Scan& scan = session_.scan(name);
@@ -75,6 +76,7 @@ void ScanPolicy::on_schema(TrackedTable& table, const std::vector<std::string>& 
 void ScanPolicy::check_scans(const TrackedTable& table, const std::vector<std::string>& rewritten) {
   for (const auto& [name, progress] : table.scans) {
     const Scan& scan = session_.scan(name);
+    if (scan.reads_parents()) continue;
     warn_of_limits(table, scan);
     if (scan.is_mirror) continue;
     if (!CopyOrder::is_valid(progress, table.schema))
@@ -96,7 +98,7 @@ void ScanPolicy::announce(const TrackedTable& table, const Scan& scan, ScanProgr
 
 void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, const ScanProgress& progress,
                                const std::vector<std::string>& rewritten) {
-  const bool has_history = progress.has_rows() && !progress.definition.empty();
+  const bool has_history = (progress.has_rows() || (progress.keeps_rows && progress.has_copied_rows)) && !progress.definition.empty();
   const TableDefinition before = has_history ? databases::unpack_definition(progress.definition) : TableDefinition();
   const TableDefinition after = scanned_columns(table, scan);
   for (const std::string& name : scan.columns) {
@@ -113,7 +115,7 @@ void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, cons
     if (!equals_ignoring_case(current, name))
       session_.capture.warn_once((title + " was renamed, and is read from '").append(current).append("'"));
     const bool keeps_values = old != nullptr ? (old->id == now->id || now->id == 0) && is_widening(old->type, now->type) : !now->backfill;
-    if (has_history && (!keeps_values || std::ranges::count(rewritten, current) > 0))
+    if (has_history && !progress.keeps_rows && (!keeps_values || std::ranges::count(rewritten, current) > 0))
       report_unlogged(title + " may have new values that are not in the binary log; the rows that were read keep their old values");
   }
 }
@@ -144,6 +146,7 @@ void ScanPolicy::warn_of_limits(const TrackedTable& table, const Scan& scan) {
     const bool is_skipped = parent != nullptr && parent->scans.contains(scan.name) && parent->scans.at(scan.name).is_suspended();
     if (!key.cascades() || session_.server.logs_cascades() || (scan.is_mirror && session_.selects(scan, key.parent) && !is_skipped))
       continue;
+    if (!scan.is_mirror && table.scans.at(scan.name).keeps_rows && session_.can_follow(table.name, key)) continue;
     const std::string text = "table '" + table.name.text() + "' has a cascading foreign key to '" + key.parent.text() +
                              "'; the server does not log cascaded changes, so the job will miss them";
     if (scan.refuses_stale_rows) refuse_stale_rows(text);
@@ -173,14 +176,39 @@ void ScanPolicy::copy_mirror_again(TrackedTable& table) {
 
 void ScanPolicy::on_unknown_schema(TrackedTable& table) { copy_mirror_again(table); }
 
+void ScanPolicy::on_create(TrackedTable& table, const Scan& scan) {
+  const auto [entry, is_new] = table.scans.try_emplace(scan.name);
+  ScanProgress& progress = entry->second;
+  if (progress.keeps_rows) keeping_.retract(table.name, scan, progress);
+  const bool keeps_rows = !scan.reads_parents() && scan.keeping != databases::RowKeeping::Never && (is_new || progress.keeps_rows);
+  progress = {.has_stale_rows = progress.has_stale_rows, .keeps_rows = keeps_rows};
+}
+
+/// For a kept table that is dropped or renamed. A scan of one table keeps its rows until another table takes the name, as in a swap or a
+/// restore. Returns true if the progress stays.
+bool ScanPolicy::leave_name(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event) {
+  if (scan.reads_parents() || !scan.is_one_table()) {
+    keeping_.retract(name, scan, progress);
+    return false;
+  }
+  progress.has_stale_rows = progress.has_rows();
+  warn(session_.capture.name, "table '" + name.text() + "' " + event + "; its rows stay in the results until another table takes its name");
+  return true;
+}
+
 void ScanPolicy::on_rename(TrackedTable& from, TrackedTable& to) {
   for (const Scan& scan : session_.options.scans) {
     const auto old = from.scans.find(scan.name);
     const bool was_read = old != from.scans.end();
     const bool is_read = session_.selects(scan, to.name);
-    if (is_read)
-      to.scans.try_emplace(scan.name, was_read ? old->second : ScanProgress{.is_copying = scan.is_mirror || !scan.skips_snapshot});
-    if (!was_read) continue;
+    const bool is_kept = was_read && (old->second.keeps_rows || scan.reads_parents());
+    if (is_read) {
+      const ScanProgress unread{.is_copying = scan.is_mirror || !scan.skips_snapshot};
+      const auto [successor, is_new] = to.scans.try_emplace(scan.name, was_read && !is_kept ? old->second : unread);
+      if (!is_new && successor->second.keeps_rows) keeping_.copy_again(to, scan, "was replaced by '" + from.name.text() + "'");
+    }
+    if (is_kept && !leave_name(from.name, scan, old->second, "was renamed to '" + to.name.text() + "'")) from.scans.erase(old);
+    if (!was_read || is_kept) continue;
     if (!scan.is_mirror) {
       const bool is_stale = !is_shadow_table(to.name.table) && old->second.has_rows();
       if (is_stale && scan.refuses_stale_rows) refuse_stale_rows("table '" + from.name.text() + "' was renamed");
@@ -200,22 +228,32 @@ void ScanPolicy::on_rename(TrackedTable& from, TrackedTable& to) {
 }
 
 /// With the option drop_swap, pt-online-schema-change drops a table before it renames the copy.
+bool ScanPolicy::has_shadow_copy(const TableName& name) const {
+  const TrackedTable* const copy = session_.find({name.database, "_" + name.table + "_new"});
+  return copy != nullptr && copy->exists;
+}
+
+void ScanPolicy::drop_unkept(const TableName& name, const Scan& scan, ScanProgress& progress) {
+  if (scan.is_mirror) session_.emit(scan, name, DatabaseAction::Drop);
+  else if (has_shadow_copy(name))
+    report_unlogged("table '" + name.text() + "' was dropped beside its copy, which is read without a snapshot when it takes the name");
+  else if (scan.is_one_table() && progress.has_copied_rows)
+    throw session_.capture.lost("table '" + name.text() + "' of " + session_.server.title(), PositionLoss::Gone, "it was dropped");
+  else if (progress.has_rows()) report_deleted_rows(name, scan, progress, "was dropped");
+}
+
 bool ScanPolicy::on_drop(TrackedTable& table) {
-  const TrackedTable* const copy = session_.find({table.name.database, "_" + table.name.table + "_new"});
-  const bool is_swapped = copy != nullptr && copy->exists;
+  std::set<std::string> ended;
   for (auto& [name, progress] : table.scans) {
     const Scan& scan = session_.scan(name);
-    if (progress.definition.empty()) continue;
-    if (scan.is_mirror) session_.emit(scan, table.name, DatabaseAction::Drop);
-    else if (is_swapped)
-      report_unlogged("table '" + table.name.text() +
-                      "' was dropped beside its copy, which is read without a snapshot when it takes the name");
-    else if (scan.is_one_table() && progress.has_copied_rows)
-      throw session_.capture.lost("table '" + table.name.text() + "' of " + session_.server.title(), PositionLoss::Gone, "it was dropped");
-    else if (progress.has_rows()) report_deleted_rows(table.name, scan, progress, "was dropped");
+    if (progress.keeps_rows || scan.reads_parents()) {
+      if (!leave_name(table.name, scan, progress, "was dropped")) ended.insert(name);
+      continue;
+    }
+    if (!progress.definition.empty()) drop_unkept(table.name, scan, progress);
+    if (scan.is_mirror || !(has_shadow_copy(table.name) || progress.has_stale_rows)) ended.insert(name);
   }
-  std::erase_if(table.scans,
-                [&](const auto& scan) { return session_.scan(scan.first).is_mirror || !(is_swapped || scan.second.has_stale_rows); });
+  std::erase_if(table.scans, [&](const auto& scan) { return ended.contains(scan.first); });
   return !table.scans.empty();
 }
 
@@ -225,7 +263,8 @@ void ScanPolicy::on_truncate(TrackedTable& table) {
     const Scan& scan = session_.scan(name);
     if (scan.is_mirror ? progress.definition.empty() : !progress.has_rows()) continue;
     if (scan.is_mirror || scan.reads_events) session_.emit(scan, table.name, DatabaseAction::Truncate);
-    else report_deleted_rows(table.name, scan, progress, "was truncated");
+    else if (progress.keeps_rows) keeping_.retract(table.name, scan, progress);
+    else if (!scan.reads_parents()) report_deleted_rows(table.name, scan, progress, "was truncated");
   }
 }
 
@@ -237,8 +276,10 @@ void ScanPolicy::on_rewrite(TrackedTable& table) {
   }
   copy_mirror_again(table);
   for (auto& [name, progress] : table.scans) {
-    if (progress.has_rows())
-      report_deleted_rows(table.name, session_.scan(name), progress, "was altered in a way that changes rows without logging them");
+    const Scan& scan = session_.scan(name);
+    const std::string event = "was altered in a way that changes rows without logging them";
+    if (progress.keeps_rows && progress.has_rows()) keeping_.copy_again(table, scan, event);
+    else if (progress.has_rows() && !scan.reads_parents()) report_deleted_rows(table.name, scan, progress, event);
   }
 }
 
@@ -262,9 +303,10 @@ void ScanPolicy::hold(TrackedTable& table, const std::string& fault) {
 void ScanPolicy::on_unreadable_write(TrackedTable& table, const std::string& setting) {
   const std::string evidence = "a session has changed table '" + table.name.text() + "' without " + setting;
   copy_mirror_again(table);
-  if (std::ranges::any_of(table.scans, [](const auto& scan) { return scan.second.has_rows(); }))
+  if (table.has_emitted_rows())
     throw session_.capture.lost("the binary log of " + session_.server.title(), PositionLoss::Expired, evidence);
-  session_.capture.warn_once(evidence + "; the table is copied again");
+  keeping_.on_missed_changes(table);
+  if (table.scans.size() > table.scans.count(kParentScan)) session_.capture.warn_once(evidence + "; the table is copied again");
 }
 
 void ScanPolicy::report_unlogged(const std::string& text) {

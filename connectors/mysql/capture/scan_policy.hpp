@@ -1,8 +1,8 @@
-// What a change of a table means for the scans that read it. A mirror gets the change as a record, or copies the table again. Other scans
-// cannot retract rows that the log does not have, so they warn or fail. The tables come from CaptureSession::edit().
+// What a change of a table means for the scans that read it. A mirror gets the change as a record, or copies the table again. A scan
+// that keeps its rows retracts them (keeping_policy.hpp). Other scans warn or fail. The tables come from CaptureSession::edit().
 #pragma once
 
-#include <weir/mysql/capture_session.hpp>
+#include <weir/mysql/keeping_policy.hpp>
 
 namespace weir::mysql::cdc {
 
@@ -18,6 +18,8 @@ class ScanPolicy {
   /// The part of on_schema() that only warns or fails, for a schema that is not stored.
   void check_scans(const TrackedTable& table, const std::vector<std::string>& rewritten = {});
   void on_unknown_schema(TrackedTable& table);
+  /// The table is new and empty.
+  void on_create(TrackedTable& table, const Scan& scan);
   /// Moves the progress of the scans.
   void on_rename(TrackedTable& from, TrackedTable& to);
   /// Returns true if a scan expects another table to take the name, and so keeps its progress.
@@ -37,11 +39,15 @@ class ScanPolicy {
   void check_columns(const TrackedTable& table, const Scan& scan, const ScanProgress& progress, const std::vector<std::string>& rewritten);
   void check_zone(const TrackedTable& table, const Scan& scan, const ScanProgress& progress);
   void warn_of_limits(const TrackedTable& table, const Scan& scan);
+  bool leave_name(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event);
+  bool has_shadow_copy(const TableName& name) const;
+  void drop_unkept(const TableName& name, const Scan& scan, ScanProgress& progress);
   void copy_mirror_again(TrackedTable& table);
   void report_unlogged(const std::string& text);
   void report_deleted_rows(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event);
 
   CaptureSession& session_;
+  KeepingPolicy keeping_{session_};
 };
 
 }  // namespace weir::mysql::cdc

@@ -31,7 +31,7 @@ std::vector<TableName> SchemaTracker::list_tables() {
 void SchemaTracker::start_scans(const std::vector<TableName>& tables) {
   const std::vector<std::string> names = mapped(session_.options.scans, &Scan::name);
   for (const Scan& scan : session_.options.scans) {
-    if (std::ranges::count(session_.state.position.scans, scan.name) == 0) start_scan(scan, tables);
+    if (!scan.reads_parents() && std::ranges::count(session_.state.position.scans, scan.name) == 0) start_scan(scan, tables);
   }
   session_.state.position.scans = names;
   for (const auto& [key, stored] : session_.state.tables) {
@@ -39,7 +39,10 @@ void SchemaTracker::start_scans(const std::vector<TableName>& tables) {
     std::erase_if(table.scans, [&](const auto& entry) {
       return std::ranges::count(names, entry.first) == 0 || !session_.selects(session_.scan(entry.first), table.name);
     });
-    if (table.is_known) policy_.on_schema(table);
+    KeepingPolicy(session_).on_restore(table);
+  }
+  for (const auto& [key, stored] : session_.state.tables) {
+    if (stored.is_known) policy_.on_schema(session_.edit(stored.name));
   }
   resolve();
 }
@@ -84,14 +87,21 @@ void SchemaTracker::invalidate(const TableName& name) {
   policy_.on_unknown_schema(table);
 }
 
+/// A schema that it finds may name further parents.
 void SchemaTracker::resolve() {
-  if (std::exchange(checked_version_, session_.version) != session_.version) read_catalog();
-  for (auto next = catalog_.begin(); next != catalog_.end();) {
-    const auto entry = next++;
-    if (entry->second.valid_from > session_.offset) continue;
-    adopt(entry->first, std::move(entry->second));
-    catalog_.erase(entry);
-  }
+  do {
+    if (checked_version_ != session_.version) {
+      for (const TableName& parent : session_.kept_parents()) discover(parent);
+      checked_version_ = session_.version;
+      read_catalog();
+    }
+    for (auto next = catalog_.begin(); next != catalog_.end();) {
+      const auto entry = next++;
+      if (entry->second.valid_from > session_.offset) continue;
+      adopt(entry->first, std::move(entry->second));
+      catalog_.erase(entry);
+    }
+  } while (checked_version_ != session_.version && session_.options.scans.back().reads_parents());
 }
 
 SchemaTracker::CatalogEntry SchemaTracker::read_entry(const TableName& name) try {
@@ -99,6 +109,7 @@ SchemaTracker::CatalogEntry SchemaTracker::read_entry(const TableName& name) try
   if (!entry.schema && session_.holds_tables()) entry.fault = session_.server.denial_of(name).value_or("");
   return entry;
 } catch (const UnusableTable& unusable) {
+  if (const auto& scans = session_.find(name)->scans; scans.size() == scans.count(kParentScan)) return {};
   if (!session_.holds_tables()) throw;
   return {{}, std::nullopt, unusable.what()};
 }
@@ -200,7 +211,7 @@ void SchemaTracker::create(const TableOperation& operation, const StatementConte
   TrackedTable& table = session_.edit(name);
   table.exists = true;
   for (const Scan& scan : session_.options.scans) {
-    if (selects(scan)) table.scans[scan.name] = {.has_stale_rows = table.scans[scan.name].has_stale_rows};
+    if (selects(scan)) policy_.on_create(table, scan);
   }
   if (operation.other) {
     const TrackedTable* model = session_.find(*operation.other);

@@ -40,17 +40,19 @@ bool TableCopier::copy_some() {
   return true;
 }
 
-/// A parent has fewer ancestors than its children, and is copied before them.
+/// A parent has fewer ancestors than its children, and is copied before them. The scan of parents comes first even in a cycle.
 void TableCopier::choose_table() {
+  if (!session_.batch.entries.empty()) session_.flush();  // the task retracts the old rows of a table between two batches
   const TrackedTable* chosen = nullptr;
   const Scan* scan = nullptr;
-  std::size_t best_rank = SIZE_MAX;
+  std::pair<bool, std::size_t> best_rank{true, SIZE_MAX};
   for (const auto& [key, table] : session_.state.tables) {
     for (const auto& [name, progress] : table.scans) {
       if (!table.is_known || !progress.is_copying) continue;
       Ancestors ancestors = session_.ancestors(table);
       ancestors.erase(table.name);
-      if (ancestors.size() < best_rank) std::tie(best_rank, chosen, scan) = std::tuple(ancestors.size(), &table, &session_.scan(name));
+      const std::pair rank(name != kParentScan, ancestors.size());
+      if (rank < best_rank) std::tie(best_rank, chosen, scan) = std::tuple(rank, &table, &session_.scan(name));
     }
   }
   copy_.reset();
@@ -58,8 +60,9 @@ void TableCopier::choose_table() {
   if (chosen == nullptr) return;
   ScanProgress& progress = session_.edit(chosen->name).scans[scan->name];
   if (progress.last_key.empty()) CopyOrder::choose(progress, chosen->schema);
-  const auto shape = std::make_shared<RowShape>(*scan, chosen->name, chosen->schema, progress.order_columns);
-  copy_.emplace(Copy{progress, shape, CopyOrder(progress, *shape), scan->is_mirror ? session_.ancestors(*chosen) : Ancestors(),
+  const auto shape = KeepingPolicy(session_).shape_of(*scan, chosen->name, chosen->schema, progress);
+  copy_.emplace(Copy{progress, shape, CopyOrder(progress, *shape),
+                     scan->is_mirror || progress.keeps_rows ? session_.ancestors(*chosen) : Ancestors(),
                      session_.server.has_consistent_reads(chosen->name), std::clamp<std::size_t>(scan->chunk_rows, 1, kFirstChunkRows)});
 }
 
@@ -85,6 +88,18 @@ std::optional<ChunkWindow> TableCopier::read_snapshot(const ReadView::Mark& mark
   return window;
 }
 
+/// Unless an option asks for it, a table is not locked only so that its rows can be kept.
+bool TableCopier::gives_up_instead_of_locking() const {
+  const RowShape& shape = *copy_->shape;
+  return shape.is_kept && shape.scan->keeping == databases::RowKeeping::IfSmall && !copy_->ancestors.empty();
+}
+
+std::nullopt_t TableCopier::give_up_keeping(const std::string& cause) {
+  view_.reset();
+  KeepingPolicy(session_).stop_keeping(session_.edit(copy_->shape->name), *copy_->shape->scan, cause);
+  return std::nullopt;
+}
+
 /// Rows without keys and cascades cannot be corrected from the log. They need an exact mark, or a window in which they did not change.
 std::optional<ChunkWindow> TableCopier::read(const std::function<void()>& select) {
   const TableName& name = copy_->shape->name;
@@ -99,6 +114,7 @@ std::optional<ChunkWindow> TableCopier::read(const std::function<void()>& select
     const int attempts = copy_->has_consistent_reads ? kAttemptsWithoutLock : 1;
     const auto locking = copy_->failed_attempts < attempts ? ReadView::Locking::Avoid : ReadView::Locking::Use;
     if (!copy_->has_consistent_reads) return read_window(view_->select_unversioned(name, locking, select));
+    if (locking == ReadView::Locking::Use && gives_up_instead_of_locking()) return give_up_keeping("is changed by cascades without pause");
     if (locking == ReadView::Locking::Use && !copy_->shape->scan->may_lock_tables)
       throw Failure("the snapshot of table '" + name.text() +
                     "' waits for a pause in its writes, because 'debezium.snapshot.locking.mode' is 'none'");
@@ -106,7 +122,10 @@ std::optional<ChunkWindow> TableCopier::read(const std::function<void()>& select
   } catch (const ServerError& error) {
     // The query may have failed because of DDL that the capture has not read yet.
     constexpr auto kSchemaErrors = std::to_array<unsigned>({1049, 1054, 1146, 1176, 1267, 1525});
-    if ((error.code() == ER_TABLEACCESS_DENIED_ERROR || error.code() == ER_COLUMNACCESS_DENIED_ERROR) && session_.holds_tables()) {
+    const bool is_denied = error.code() == ER_TABLEACCESS_DENIED_ERROR || error.code() == ER_COLUMNACCESS_DENIED_ERROR;
+    if (is_denied && copy_->shape->is_kept && !copy_->ancestors.empty())
+      return give_up_keeping("has key columns that the user may not read");
+    if (is_denied && session_.holds_tables()) {
       view_.reset();
       ScanPolicy(session_).hold(session_.edit(name), error.what());
       return std::nullopt;
@@ -197,7 +216,11 @@ void TableCopier::publish(std::string last_key) {
 void TableCopier::finish() {
   const RowShape& shape = *copy_->shape;
   ScanProgress& progress = session_.edit(shape.name).scans[shape.scan->name];
-  progress = {.has_copied_rows = true, .definition = std::move(progress.definition), .has_stale_rows = progress.has_stale_rows};
+  progress = {.has_copied_rows = true,
+              .definition = std::move(progress.definition),
+              .has_stale_rows = progress.has_stale_rows,
+              .keeps_rows = progress.keeps_rows,
+              .kept_definition = std::move(progress.kept_definition)};
   if (shape.scan->is_mirror) session_.emit(*shape.scan, shape.name, DatabaseAction::CopyEnd);
   // The cascades that have passed through the table meanwhile have missed the children of its uncopied rows.
   if (session_.state.position.has_copied && !copy_->ancestors.empty()) {

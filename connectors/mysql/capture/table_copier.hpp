@@ -30,6 +30,8 @@ class TableCopier {
   struct Chunk;
 
   void choose_table();
+  bool gives_up_instead_of_locking() const;
+  std::nullopt_t give_up_keeping(const std::string& cause);
   std::optional<ChunkWindow> read(const std::function<void()>& select);
   std::optional<ChunkWindow> read_window(const ReadView::Mark& mark);
   std::optional<ChunkWindow> read_snapshot(const ReadView::Mark& mark, const std::function<void()>& select);

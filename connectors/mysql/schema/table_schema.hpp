@@ -43,6 +43,8 @@ struct Column {
   bool is_generated = false;
   bool is_auto_increment = false;
 
+  /// Tells the column from the others of its table, also after it is renamed.
+  std::string identity() const { return id != 0 ? std::to_string(id) : "`" + name; }
   const TypeTraits& traits() const;
   databases::TypeKind kind() const { return traits().kind; }
   bool is_text() const { return kind() == databases::TypeKind::Char || kind() == databases::TypeKind::String; }

@@ -7,6 +7,7 @@
 #include <weir/mysql/scan_policy.hpp>
 #include <weir/mysql_tables/cdc_options.hpp>
 #include <weir/mysql_tables/cdc_value_reader.hpp>
+#include <weir/tables/kept_rows.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -137,6 +138,7 @@ cdc::Scan cdc_scan_of(const TableRead& read) {
                  .make_output = [read](OperatorContext&) { return std::make_unique<ColumnOutput>(read); },
                  .may_lock_tables = cdc_may_lock_tables(options)};
   scan.refuses_stale_rows = options.text("scan.unlogged-changes") == "fail";
+  if (cdc_start(options).mode == MySqlStart::Mode::Snapshot) scan.keeping = row_keeping_of(options);
   if (options.enabled("scan.parse.online.schema.changes.enabled"))
     scan.filter = [](std::string_view /*schema*/, std::string_view name) { return !cdc::is_shadow_table(name); };
   if (!options.text("server-time-zone")) scan.assumed_zone = std::bind_front(&TimeZone::to_local, read.table.zone);

@@ -1,7 +1,9 @@
 #include <weir/mysql_tables/cdc_table.hpp>
 
 #include <weir/base/text.hpp>
+#include <weir/mysql/keeping_policy.hpp>
 #include <weir/mysql/mysql_database_changes.hpp>
+#include <weir/mysql_tables/cdc_keeper.hpp>
 #include <weir/mysql_tables/cdc_options.hpp>
 #include <weir/mysql_tables/cdc_scan.hpp>
 #include <weir/mysql_tables/mysql_address.hpp>
@@ -77,9 +79,12 @@ class MySqlCdcConnector final : public TableConnector {
     const TableOptions& first = reads.front().table.options;
     double rate = reads.front().plan.rows_per_second;
     for (const TableRead& read : reads) rate = limited_rate(rate, read.table.options);
-    return capture_node({cdc_server(first), cdc_start(first), MySqlUnlogged::Warn, mapped(reads, cdc_scan_of),
-                         "to read the affected tables again, give them other names in the script and add --drop-state with the old names"},
-                        rate);
+    mysql::cdc::CaptureOptions options{
+        cdc_server(first), cdc_start(first), MySqlUnlogged::Warn, mapped(reads, cdc_scan_of),
+        "to read the affected tables again, give them other names in the script and add --drop-state with the old names"};
+    options.make_keeper = make_cdc_keeper;
+    mysql::cdc::add_parent_scan(options);
+    return capture_node(std::move(options), rate);
   }
 };
 

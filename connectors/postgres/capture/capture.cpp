@@ -23,6 +23,7 @@ std::vector<CaptureProgress> new_matches(Connection& server, const CaptureSessio
       CaptureProgress match;
       match.name.append(schema).append(".").append(name);
       match.scan = table.scan;
+      match.keeps_rows = table.keeping != databases::RowKeeping::Never;
       auto read = session.progress() | std::views::filter([&](const CaptureProgress& other) { return other.scan == table.scan; });
       match.appeared = std::ranges::any_of(read, &CaptureProgress::begun);
       if (std::ranges::count(read, match.name, &CaptureProgress::name) == 0) found.push_back(std::move(match));
@@ -31,7 +32,14 @@ std::vector<CaptureProgress> new_matches(Connection& server, const CaptureSessio
   return found;
 }
 
-/// Reads the changes of declared tables, until another table matches a pattern.
+bool is_restart(const Captured& captured) { return std::holds_alternative<CaptureStep::Restarted>(captured.step.what); }
+
+/// Whether a table must be copied again before more of its changes are read.
+bool has_restarted_table(const CaptureSession& session) {
+  return std::ranges::any_of(session.progress(), [](const CaptureProgress& table) { return table.begun() && !table.is_bound(); });
+}
+
+/// Reads the changes of declared tables, until another table matches a pattern or must be copied again.
 class TableLog final : public LogReader {
  public:
   TableLog(CaptureSession& session, CatalogWatch& watch, LogPlaces& places) : LogReader(session, places), watch_(watch) {
@@ -46,19 +54,28 @@ class TableLog final : public LogReader {
     if (session().progress()[index].shape.leaf(columns.tables.at(0)) == nullptr)
       hand_on({{index, CaptureStep::NewPartition{transaction.xid}}});
     if (!decoders_[index].has_vanished(columns.tables.at(0), transaction)) return;
-    hand_on(session().unlogged(
+    hand_on_and_watch(session().restart_or_report(
         index, "partition '" + columns.name + "' was detached or dropped, and the log does not say which rows were removed"));
   }
 
   void decode(std::size_t index, const LogMessage& change, const Transaction& transaction) override {
-    for (Captured& step : decoders_[index].decode(change, transaction)) hand_on(std::move(step));
+    if (!session().progress()[index].is_bound()) return;
+    for (Captured& step : decoders_[index].decode(change, transaction)) hand_on_and_watch(std::move(step));
+  }
+
+  void hand_on_and_watch(Captured step) {
+    if (is_restart(step)) stop();
+    hand_on(std::move(step));
   }
 
   /// A new table is added at the second check that finds it, because its replica identity is set only after it was created.
   std::vector<Captured> read_catalog() override {
+    if (has_restarted_table(session())) return {};
     const bool found = !new_matches(queries(), session()).empty();
     if (std::exchange(found_match_, found) && found) stop();
-    return watch_.check_all(queries());
+    std::vector<Captured> steps = watch_.check_all(queries());
+    if (std::ranges::any_of(steps, is_restart)) stop();
+    return steps;
   }
 
   CatalogWatch& watch_;
@@ -71,7 +88,7 @@ class TableLog final : public LogReader {
 void Capture::run() {
   while (true) {
     prepare();
-    TableLog(session_, watch_, places_).run();
+    if (!has_restarted_table(session_)) TableLog(session_, watch_, places_).run();
   }
 }
 
@@ -96,6 +113,7 @@ void Capture::prepare() {
   watch_.require_new_tables_published(*server);
   server->run("COMMIT");
   for (Captured& found : watch_.check_all(*server)) session_.hand_on(std::move(found));
+  if (has_restarted_table(session_)) return;
   // The slot outlasts the job, so a job that is killed before its first checkpoint finds the same beginning again.
   const Lsn now = std::max(require_slot(*server, session_), needed_from(session_.progress()));
   for (std::size_t index = 0; index < session_.tables(); ++index) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/row_keeping.hpp>
 #include <weir/graph/job_graph.hpp>
 #include <weir/postgres/columns.hpp>
 
@@ -53,6 +54,7 @@ struct CapturedTable {
   std::string scan = {};  // the name of the SQL scan, which tells two readers of one table apart
   /// If set, this stands for all tables whose schema and name it accepts, and `name` is only for messages. Called on any thread.
   std::function<bool(std::string_view schema, std::string_view name)> pattern = {};
+  databases::RowKeeping keeping = databases::RowKeeping::Never;
 };
 
 /// What the source may do to its publication.

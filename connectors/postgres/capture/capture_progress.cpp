@@ -47,7 +47,7 @@ struct StepApplier {
     table.place = step.place;
     table.last = step.transaction;
     if (step.action == PostgresAction::Truncate) table.truncated = true;
-    if (step.action == PostgresAction::Truncate && !table.scan.empty()) table.has_stale_rows = true;
+    if (step.action == PostgresAction::Truncate && !table.scan.empty()) table.has_stale_rows = !table.keeps_rows;
     table.is_refilled = step.action != PostgresAction::Truncate;
     if (table.oldest_writer != 0) note_writer(step.transaction.xid);
   }
@@ -58,6 +58,16 @@ struct StepApplier {
   void operator()(const CaptureStep::Notice& step) const {
     if (step.kind == CaptureStep::Notice::Kind::Unlogged) table.has_stale_rows = true;
   }
+  /// The columns of the old shape stay, so that one which is gone still fails the job.
+  void operator()(const CaptureStep::Restarted&) const {
+    table.table = table.shape.number = 0;
+    table.place.steps = 0;
+    table.ranges = {{{}, table.place.lsn}};
+    table.last = {table.place.lsn, 0, {}};
+    table.last_copied.clear();
+    table.copied = table.truncated = table.has_stale_rows = false;
+  }
+  void operator()(const CaptureStep::Unkept&) const { table.keeps_rows = false; }
   void operator()(const CaptureStep::Added& step) const { table = *step.table; }
   void operator()(const CaptureStep::Removed&) const { all.erase(all.begin() + (&table - all.data())); }
   void operator()(const CaptureStep::Defined& step) const {
@@ -107,6 +117,11 @@ SourceConsistency consistency_of(const SlotProgress& progress) {
   const bool is_inside = std::ranges::any_of(
       progress, [](const CaptureProgress& table) { return table.place.steps > 0 || (table.was_copied && !table.copied); });
   return is_inside ? SourceConsistency::InsideTransaction : SourceConsistency::BetweenTransactions;
+}
+
+bool CaptureStep::removes_all_rows() const {
+  const auto* logged = std::get_if<Logged>(&what);
+  return logged != nullptr ? logged->action == PostgresAction::Truncate : std::holds_alternative<Restarted>(what);
 }
 
 void CaptureStep::apply_to(SlotProgress& progress) const {

@@ -66,6 +66,7 @@ struct CaptureProgress {
   std::string definition;           // of a table in a whole database: the packed TableDefinition that was last emitted
   std::vector<std::uint32_t> new_partitions;  // of such a table: those that the log has shown and `shape` lacks
   bool has_stale_rows = false;                // of a declared table: the results keep rows that the source has changed without logging them
+  bool keeps_rows = false;                    // of a declared table: the task has a copy of the emitted rows (row_keeping.hpp)
 
   // These too concern only whole databases.
   bool is_refilled = false;    // the log has shown rows since the table was truncated
@@ -76,11 +77,13 @@ struct CaptureProgress {
   bool was_copied = false;  // of the entry that stands for the database: its first copy has ended
 
   bool begun() const { return !ranges.empty(); }
+  /// Whether it has begun, and belongs to a particular table of the server. See CaptureStep::Restarted.
+  bool is_bound() const { return begun() && table != 0; }
   bool is_suspended() const { return is_skipped || !fault.empty(); }
 };
 WEIR_LAZY_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer,
-                 scan, appeared, definition, new_partitions, has_stale_rows, is_refilled, is_empty, in_background, is_skipped, fault,
-                 was_copied);
+                 scan, appeared, definition, new_partitions, has_stale_rows, keeps_rows, is_refilled, is_empty, in_background, is_skipped,
+                 fault, was_copied);
 
 /// In the order of the source's tables. Until the first step, those that the job no longer reads follow.
 using SlotProgress = std::vector<CaptureProgress>;
@@ -131,6 +134,15 @@ struct CaptureStep {
     std::string text;
   };
 
+  /// The task retracts the kept rows of a declared table. Whichever table has its name is then copied. Its place in the log remains.
+  struct Restarted {
+    std::string warning;
+  };
+  /// The task forgets the kept rows of a declared table.
+  struct Unkept {
+    std::string warning;
+  };
+
   /// A table was found in the catalog, and is inserted at this index.
   struct Added {
     std::shared_ptr<const CaptureProgress> table;  // owned by the copies of the step
@@ -150,10 +162,12 @@ struct CaptureStep {
   };
 
   std::size_t table = 0;
-  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, CopyResumes, Logged, NewPartition, Notice, Added, Removed,
-               Defined, Invalidated, Backgrounded, Suspended>
+  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, CopyResumes, Logged, NewPartition, Notice, Restarted, Unkept,
+               Added, Removed, Defined, Invalidated, Backgrounded, Suspended>
       what;
 
+  /// Whether the task must retract the table's rows, if it keeps them.
+  bool removes_all_rows() const;
   void apply_to(SlotProgress& progress) const;
 };
 

@@ -96,6 +96,16 @@ void CaptureSession::hand_on(Captured captured, const std::function<void()>& mea
   feed_->push(std::move(captured), bytes, meanwhile);
   step.apply_to(progress_);
   if (std::holds_alternative<CaptureStep::Added>(step.what)) add_table(progress_[step.table]);
+  relieve_overflow(meanwhile);
+}
+
+void CaptureSession::relieve_overflow(const std::function<void()>& meanwhile) {
+  const std::optional<databases::KeptTableName> largest = overflow_.take();
+  for (std::size_t index = 0; largest && index < tables(); ++index) {
+    const CaptureProgress& table = progress_[index];
+    if (table.keeps_rows && table.scan == largest->scan && table.name == largest->table)
+      hand_on({{index, CaptureStep::Unkept{databases::no_longer_kept(table.name, "is large")}}}, meanwhile);
+  }
 }
 
 /// In SQL, a position belongs to the name of a table. If the loss concerns one table, the others keep theirs.
@@ -124,6 +134,11 @@ void CaptureSession::lose(const std::string& place, PositionLoss cause, const st
   const std::string again =
       "to read it again from the start, " + (first.empty() ? "" : "first " + joined(first, ", and ") + "; then ") + advice_on_state(place);
   throw PermanentFailure(to_text(LostPosition{source_, place, cause, evidence, better.empty() ? again : better + "; " + again}), details);
+}
+
+Captured CaptureSession::restart_or_report(std::size_t index, const std::string& what) const {
+  if (!progress_[index].keeps_rows) return unlogged(index, what);
+  return {{index, CaptureStep::Restarted{title_of(index) + " is retracted and read again: " + what}}};
 }
 
 Captured CaptureSession::unlogged(std::size_t index, const std::string& what) const {

@@ -69,10 +69,15 @@ class CaptureSession {
                          const SharedErrorDetails& details = {}) const;
   /// Handles a change that is not in the WAL: fails the job, or returns a notice for the task.
   Captured unlogged(std::size_t index, const std::string& what) const;
+  /// The same, but a table whose rows are kept is read again.
+  Captured restart_or_report(std::size_t index, const std::string& what) const;
+  /// The task may use it too.
+  databases::KeepingOverflow& overflow() { return overflow_; }
   /// "table 'orders' of PostgreSQL at db:5432"
   std::string title_of(std::size_t index) const { return "table '" + table(index).name + "' of " + server_; }
 
  private:
+  void relieve_overflow(const std::function<void()>& meanwhile);
   void add_table(const CaptureProgress& progress);
   std::string advice_on_state(const std::string& place) const;
 
@@ -87,6 +92,7 @@ class CaptureSession {
   std::string server_;
   bool has_slot_ = false;
   TrialSlot trial_slot_;
+  databases::KeepingOverflow overflow_;
 };
 
 }  // namespace weir::postgres

@@ -77,7 +77,7 @@ void CaptureTask::open(const std::string& split, const SplitPosition& from, Oper
   split_ = std::make_shared<const std::string>(split);
   count_ = from.record;
   *progress_ = arrange(*progress_);
-  show_stale_tables();
+  if (std::ranges::any_of(*progress_, &CaptureProgress::has_stale_rows)) show_stale_tables();
 }
 
 void CaptureTask::use_generated_slot(const std::string& name) {
@@ -135,11 +135,14 @@ ReadResult CaptureTask::read_steps(std::size_t most, const std::function<void(co
     step.apply_to(*progress_);
     if (const auto* logged = std::get_if<CaptureStep::Logged>(&step.what)) committed_ = logged->transaction.committed;
     if (const auto* notice = std::get_if<CaptureStep::Notice>(&step.what)) report(*notice);
-    if (step.table < progress_->size() && (*progress_)[step.table].has_stale_rows && !had_stale_rows) show_stale_tables();
+    if (const auto* restarted = std::get_if<CaptureStep::Restarted>(&step.what)) warn(source_, restarted->warning);
+    if (const auto* unkept = std::get_if<CaptureStep::Unkept>(&step.what)) warn(source_, unkept->warning);
+    if (step.table < progress_->size() && (*progress_)[step.table].has_stale_rows != had_stale_rows) show_stale_tables();
     take(captured);
     if (std::holds_alternative<CaptureStep::RangeBegins>(step.what) && std::exchange(stores_start_, false))
       return ReadResult::store_position();
     if (std::holds_alternative<CaptureStep::CopyEnds>(step.what)) break;  // a table that starts now stores its position first
+    if (step.removes_all_rows()) break;                                   // the subclass may have rows to retract first
   }
   // Only checkpoints advance the slot, which also retains the WAL of other tables.
   if (log_offset() / kWalSegmentBytes != segment) context_->task_services().note_change();
@@ -207,7 +210,7 @@ void CaptureTask::report(const CaptureStep::Notice& notice) {
 
 void CaptureTask::show_stale_tables() {
   const auto tables = std::ranges::count_if(*progress_, &CaptureProgress::has_stale_rows);
-  if (tables > 0) drift::show(context_->metrics(), drift::kTablesWithStaleRows, static_cast<double>(tables));
+  drift::show(context_->metrics(), drift::kTablesWithStaleRows, static_cast<double>(tables));
 }
 
 void CaptureTask::count(const std::string& metric) {

@@ -34,6 +34,8 @@ class CaptureTask {
   ReadResult read_steps(std::size_t most, const std::function<void(const Captured&)>& take);
   void count_record() { ++count_; }
 
+  /// Null until the first read.
+  databases::KeepingOverflow* overflow() const { return session_ ? &session_->overflow() : nullptr; }
   const CaptureOptions& options() const { return options_; }
   const SlotProgress& progress() const { return *progress_; }
   OperatorContext& context() const { return *context_; }

@@ -12,6 +12,8 @@ namespace {
 
 using Notice = CaptureStep::Notice;
 
+constexpr const char* kReplaced = "it was replaced by another table of that name";
+
 bool has_old_rows(const CapturedTable& table, ReplicaIdentity identity) {
   return table.identity == PostgresIdentity::Full ? identity == ReplicaIdentity::Full : identity != ReplicaIdentity::Other;
 }
@@ -62,6 +64,8 @@ bool depends_on_key_order(const CaptureProgress& progress) {
   return !progress.last_copied.empty() && (!progress.copied || progress.place.lsn < progress.ranges.back().lsn);
 }
 
+bool is_replaced(const CaptureProgress& progress, const TableShape& now) { return progress.is_bound() && progress.table != now.number; }
+
 bool have_one_order(const KeyColumn& one, const KeyColumn& other) {
   return one == other || (one.name == other.name && one.is_integer() && other.is_integer());
 }
@@ -77,10 +81,9 @@ TableShape CatalogWatch::read_same_table(Connection& server, std::size_t index) 
     session_.lose(session_.title_of(index), PositionLoss::Gone, "it was dropped or renamed",
                   "if it was renamed, rename it back and resume");
   }
-  if (progress.begun() && progress.table != shape->number) {
+  if (is_replaced(progress, *shape) && !progress.keeps_rows) {
     session_.lose(session_.title_of(index), PositionLoss::Replaced,
-                  "it was replaced by another table of that name; its OID was " + std::to_string(progress.table) + " and is " +
-                      std::to_string(shape->number));
+                  std::string(kReplaced) + "; its OID was " + std::to_string(progress.table) + " and is " + std::to_string(shape->number));
   }
   return std::move(*shape);
 }
@@ -115,9 +118,13 @@ std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
   const SlotProgress& progress = session_.progress();
   std::vector<TableShape> shapes;
   for (std::size_t index = 0; index < session_.tables(); ++index) {
+    shapes.push_back(read_same_table(server, index));
+    if (is_replaced(progress[index], shapes.back())) session_.hand_on(session_.restart_or_report(index, kReplaced));
+  }
+  for (std::size_t index = 0; index < session_.tables(); ++index) {
     const CapturedTable& table = session_.table(index);
-    const TableShape& shape = shapes.emplace_back(read_same_table(server, index));
-    if (progress[index].begun()) continue;
+    const TableShape& shape = shapes[index];
+    if (progress[index].is_bound()) continue;
     if (table.identity == PostgresIdentity::Key) require_key(index, shape);  // which is the identity then
     if (!has_old_rows(table, shape.identity)) session_.refuse(identity_faults(table, shape).front(), term::kKeyIdentity);
     require_key(index, shape);
@@ -138,7 +145,7 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
   const std::string& publication = session_.options().publication_name();
   if (shape.publication.version.empty()) {
     const std::string lacks = "publication '" + publication + "' lacks table '" + table + "'";
-    if (session_.progress()[index].begun()) session_.lose(session_.server(), PositionLoss::Expired, lacks);
+    if (session_.progress()[index].is_bound()) session_.lose(session_.server(), PositionLoss::Expired, lacks);
     const bool is_named = !session_.options().publication.empty();
     session_.refuse(lacks + (is_named ? "; " : "; choose " + term::kOtherSlot.text() + " if that is another job's, or ") +
                         "run ALTER PUBLICATION " + quote_name(publication) + " ADD TABLE " + quote_table(table) +
@@ -162,7 +169,7 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
 
 void CatalogWatch::require_new_tables_published(Connection& server) const {
   for (std::size_t index = 0; index < session_.tables(); ++index) {
-    if (!session_.progress()[index].begun()) require_published(index, read_same_table(server, index));
+    if (!session_.progress()[index].is_bound()) require_published(index, read_same_table(server, index));
   }
 }
 
@@ -213,16 +220,25 @@ std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index)
   const CaptureProgress& progress = session_.progress()[index];
   TableShape& now = shapes_[index] = read_same_table(server, index);
   if (now.publication.version.empty()) read_same_table(server, index);  // it may have been dropped in the middle of the look
+  if (is_replaced(progress, now)) return {session_.restart_or_report(index, kReplaced)};
   require_key(index, now);
   require_published(index, now);
   for (ColumnShape& column : now.columns) column.unread = std::ranges::count(session_.columns(index), column.name) == 0;
   std::vector<Captured> found = standing_notices(index);
   if (progress.begun() && progress.shape.number != 0) {
     carry_former_names(progress.shape, now);
-    if (depends_on_key_order(progress) && !std::ranges::equal(progress.shape.key, now.key, have_one_order))
-      session_.lose(session_.title_of(index), PositionLoss::Replaced, "its key has changed while it was copied");
+    if (depends_on_key_order(progress) && !std::ranges::equal(progress.shape.key, now.key, have_one_order)) {
+      const std::string what = "its key has changed while it was copied";
+      if (progress.keeps_rows) return {session_.restart_or_report(index, what)};
+      session_.lose(session_.title_of(index), PositionLoss::Replaced, what);
+    }
     const std::optional<TableDrift> drift = judge_drift(server, index);
     if (!drift) return found;
+    if (progress.keeps_rows && !(drift->certain.empty() && drift->possible.empty())) {
+      found.push_back(session_.restart_or_report(
+          index, drift->certain.empty() ? "it was altered in a way that may change its rows" : joined(drift->certain, "; ")));
+      return found;
+    }
     if (!drift->certain.empty()) found.push_back(session_.unlogged(index, joined(drift->certain, "; ")));
     for (const std::string& doubt : drift->possible)
       found.push_back({{index, Notice{Notice::Kind::Unlogged, session_.title_of(index) + ": " + doubt}}});

@@ -186,7 +186,7 @@ bool has_publication(Connection& server, const std::string& name) {
 void prepare_publication(Connection& server, CaptureSession& session, const std::vector<TableShape>& shapes) {
   std::set<std::string> lacking;
   for (std::size_t i = 0; i < session.tables(); ++i) {
-    if (!session.progress()[i].begun() && shapes[i].publication.version.empty()) lacking.insert(session.table(i).name);
+    if (!session.progress()[i].is_bound() && shapes[i].publication.version.empty()) lacking.insert(session.table(i).name);
   }
   const bool has_none = std::ranges::all_of(shapes, [](const TableShape& shape) { return shape.publication.version.empty(); });
   if (!lacking.empty() && !(has_none && may_be_foreign(server, session))) publish(server, session, lacking);

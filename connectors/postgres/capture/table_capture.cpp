@@ -34,7 +34,10 @@ SlotProgress TableCapture::arrange(SlotProgress stored) {
       own.emplace_back().name = declared.name;
       own.back().scan = declared.scan;
     }
-    for (CaptureProgress& table : own) add_maker(arranged.emplace_back(std::move(table)));
+    for (CaptureProgress& table : own) {
+      review_keeping(table, declared);
+      add_maker(arranged.emplace_back(std::move(table)));
+    }
   }
   for (CaptureProgress& table : by_declaration[std::nullopt]) {
     if (std::ranges::count(arranged, table.name, &CaptureProgress::name) == 0)
@@ -43,6 +46,18 @@ SlotProgress TableCapture::arrange(SlotProgress stored) {
     arranged.push_back(std::move(table));
   }
   return arranged;
+}
+
+/// Operators that an upgrade has added may not have seen the kept rows, so they must not get a retraction without the new column.
+void TableCapture::review_keeping(CaptureProgress& table, const CapturedTable& declared) const {
+  table.keeps_rows = declared.keeping != databases::RowKeeping::Never && (table.keeps_rows || !table.begun());
+  const auto was_unread = [&](const ValuePart& field) {
+    const ColumnShape* column = table.shape.column(std::string(field.name));
+    return column != nullptr && column->unread;
+  };
+  if (!table.keeps_rows || std::ranges::none_of(declared.row->parts, was_unread)) return;
+  table.keeps_rows = false;
+  warn(context().name(), databases::no_longer_kept(table.name, "has rows that were read with fewer columns"));
 }
 
 void TableCapture::add_maker(const CaptureProgress& table) {
@@ -65,17 +80,22 @@ bool TableCapture::completes_start(const CaptureStep& step) const {
   return consistency() != SourceConsistency::InsideTransaction;
 }
 
-ReadResult TableCapture::read_changes(std::size_t most, const std::function<void(std::size_t, ChangeMaker&, const Captured&)>& add) {
+void TableCapture::add_change(const Captured& captured, const AddRecord& add) {
+  ChangeMaker& maker = makers_[captured.step.table];
+  if (!maker.takes(captured)) return;
+  count_record();
+  add(declarations_[captured.step.table], maker, captured);
+}
+
+ReadResult TableCapture::read_changes(std::size_t most, const AddRecord& add) {
   bool has_started = false;
   const ReadResult result = read_steps(most, [&](const Captured& captured) {
     const CaptureStep& step = captured.step;
     if (std::holds_alternative<CaptureStep::Added>(step.what)) add_maker(progress()[step.table]);
-    ChangeMaker& maker = makers_[step.table];
-    if (const auto* checked = std::get_if<CaptureStep::Checked>(&step.what)) maker.use_key(checked->shape->key);
+    if (const auto* checked = std::get_if<CaptureStep::Checked>(&step.what)) makers_[step.table].use_key(checked->shape->key);
     has_started = completes_start(step);
-    if (!maker.takes(captured)) return;
-    count_record();
-    add(declarations_[step.table], maker, captured);
+    on_step(step);
+    add_change(captured, add);
   });
   for (ChangeMaker& maker : makers_) maker.flush();
   return has_started ? ReadResult::store_position() : result;

@@ -12,13 +12,20 @@ class TableCapture : public CaptureTask {
   using CaptureTask::CaptureTask;
 
  protected:
-  /// Calls `add` for each step that makes a record, with the index of its table in the options.
-  ReadResult read_changes(std::size_t most, const std::function<void(std::size_t, ChangeMaker&, const Captured&)>& add);
+  /// Takes a step that makes a record, with the index of its table in the options.
+  using AddRecord = std::function<void(std::size_t, ChangeMaker&, const Captured&)>;
+
+  ReadResult read_changes(std::size_t most, const AddRecord& add);
+  /// For a change that the subclass has made itself.
+  void add_change(const Captured& captured, const AddRecord& add);
+  /// Called by read_changes() for each step, before `add`.
+  virtual void on_step(const CaptureStep& /*step*/) {}
 
  private:
   SlotProgress arrange(SlotProgress stored) override;
   std::function<void()> reader(CaptureSession& session, LogPlaces& places) const override;
   void upgrade(CaptureProgress& table) const;
+  void review_keeping(CaptureProgress& table, const CapturedTable& declared) const;
   void add_maker(const CaptureProgress& table);
   bool completes_start(const CaptureStep& step) const;
 

@@ -20,6 +20,7 @@ void hold_table(Connection& server, CaptureSession& session, CatalogWatch& watch
   if (server.value("SELECT " + joined(files, " AND ")) != "t")
     throw Failure(session.title_of(index) + " was rewritten while its snapshot was taken");
   for (Captured& captured : found) session.hand_on(std::move(captured));
+  if (session.progress()[index].table == 0) throw Failure(session.title_of(index) + " was altered while its snapshot was taken");
 }
 
 /// The record's columns and then the key's.

@@ -186,10 +186,13 @@ std::vector<Captured> TableDecoder::truncation() {
   if (shape().partitioned) await_visible(transaction_);  // the next check must see the new files, since a later one would not expect them
   const std::string truncated = "'" + table().name + "' was truncated";
   if (!table().events) return {session_.unlogged(index_, truncated + ", and the log does not say which rows it had"), std::move(*step)};
+  // The next check could not tell the new files from those of a partition that is truncated before it.
+  if (shape().partitioned && progress().keeps_rows) return {session_.restart_or_report(index_, truncated)};
   // The event would also remove the rows that were copied after it.
-  if (transaction_.lsn < progress().ranges.back().lsn)
-    session_.lose(session_.title_of(index_), PositionLoss::Replaced, truncated + " while its copy was interrupted");
-  return {std::move(*step)};
+  if (transaction_.lsn >= progress().ranges.back().lsn) return {std::move(*step)};
+  const std::string what = truncated + " while its copy was interrupted";
+  if (!progress().keeps_rows) session_.lose(session_.title_of(index_), PositionLoss::Replaced, what);
+  return {session_.restart_or_report(index_, what)};
 }
 
 /// A row that gets another key is removed and inserted.

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/operator_clock.hpp>
 #include <weir/postgres/table_capture.hpp>
+#include <weir/postgres_tables/kept_tuples.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -163,11 +165,7 @@ class CdcRows final : public postgres::TableCapture {
 
   /// Fills the batch of the first scan, and emits those of the others.
   ReadResult read_batches(AnyBatch& first, std::size_t max_records) {
-    const ReadResult result =
-        read_changes(max_records, [&](std::size_t scan, postgres::ChangeMaker& maker, const postgres::Captured& captured) {
-          if (captured.before || captured.after) scans_[scan].add(maker, captured, position().record);
-          else report_truncation(scans_[scan].scan(), maker.table());
-        });
+    const ReadResult result = read_events(max_records);
     scans_.front().move_to(first);
     for (ScanEvents& events : scans_) {
       if (events.empty()) continue;
@@ -179,8 +177,45 @@ class CdcRows final : public postgres::TableCapture {
     return result;
   }
 
+  void open_split(const std::string& split, const SplitPosition& from, OperatorContext& context) {
+    open(split, from, context);
+    kept_->start();
+  }
+
  private:
+  void declare_more_state(OperatorContext& context) override {
+    kept_ = std::make_unique<KeptTuples>(options(), progress(), context.state());
+  }
+  void on_step(const postgres::CaptureStep& step) override {
+    kept_->on_step(step, [this] { return EventTime{wall_time(context()).ms}; });
+  }
+
+  /// The progress is inside a transaction or a copy for as long as removed rows are being retracted.
+  ReadResult read_events(std::size_t max_records) {
+    const AddRecord add = [&](std::size_t scan, postgres::ChangeMaker& maker, const postgres::Captured& captured) {
+      if (captured.before || captured.after) scans_[scan].add(maker, captured, position().record);
+    };
+    if (const std::vector<postgres::Captured> deletions = kept_->retract_some(); !deletions.empty()) {
+      for (const postgres::Captured& deletion : deletions) add_change(deletion, add);
+      return ReadResult::more();
+    }
+    const ReadResult result =
+        read_changes(max_records, [&](std::size_t scan, postgres::ChangeMaker& maker, const postgres::Captured& captured) {
+          const bool is_kept = progress()[captured.step.table].keeps_rows;
+          if (!captured.before && !captured.after) {
+            if (!is_kept) report_truncation(scans_[scan].scan(), maker.table());
+          } else if (const std::optional<postgres::Captured> corrected = is_kept ? kept_->apply(captured) : std::nullopt) {
+            add(scan, maker, *corrected);
+          } else {
+            add(scan, maker, captured);
+          }
+        });
+    if (overflow() != nullptr) kept_->report_overflow(*overflow());
+    return result;
+  }
+
   std::deque<ScanEvents> scans_;
+  std::unique_ptr<KeptTuples> kept_;
 };
 
 class CdcReader final : public AnySplitReader {
@@ -210,7 +245,7 @@ class CdcSource final : public AnySource, public LogSplits, public CheckpointLis
   std::vector<std::string> discover() override { return {split_}; }
   const RecordType& any_type() const override { return *scans_.front().plan.type; }
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    rows_.open(split, from, context);
+    rows_.open_split(split, from, context);
     return shared_table_reader(std::make_unique<CdcReader>(rows_), scans_.front().plan.rows_per_second, context);
   }
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& /*positions*/) override { rows_.on_snapshot(checkpoint); }

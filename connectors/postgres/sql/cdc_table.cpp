@@ -9,6 +9,7 @@
 #include <weir/postgres_tables/postgres_connectors.hpp>
 #include <weir/rows/regex.hpp>
 #include <weir/tables/database_source.hpp>
+#include <weir/tables/kept_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -52,6 +53,7 @@ postgres::CapturedTable captured_table_of(const TableSpec& table) {
                                    .needs_key = false,
                                    .needs_all_columns = false,
                                    .scan = table.name};
+  if (captured.start == PostgresStart::Snapshot) captured.keeping = row_keeping_of(options);
   if (!is_name_pattern(options.required("schema-name") + options.required("table-name"))) return captured;
   // The copies of the function own both.
   captured.pattern = [schemas = std::make_shared<CdcName>(options, "schema-name"),

@@ -16,8 +16,8 @@ constexpr auto kOperationalKeyParts = std::to_array<std::string_view>(
      "retention", "scan.partition.", "scan.incremental.", "scan.watermark.", "locking",
      // Where the input ends:
      "bounded", "number-of-rows", "events.num", "stop-at",
-     // Whether malformed input fails the job:
-     "ignore-parse-errors", "fail-on-missing", "-trailing-",
+     // Whether malformed or incomplete input fails the job:
+     "unlogged-changes", "ignore-parse-errors", "fail-on-missing", "-trailing-",
      // Writing:
      "sink.", "write-", "write.", "encode.", "compaction", "compression"});
 

@@ -3,6 +3,7 @@
 from harness import printed_by
 from mysql_capture import CaptureTest
 
+WARN = ", 'scan.unlogged-changes' = 'warn'"  # unlogged_changes_test.py covers the default
 ALTERATIONS = [
     "ADD COLUMN x INT FIRST",
     "MODIFY b INT UNSIGNED AFTER id",  # the description in the log stays the same
@@ -21,7 +22,7 @@ ALTERATIONS = [
 class Schemas(CaptureTest):
     def start_on_small_table(self, columns="id INT, a INT"):
         self.server.run("CREATE TABLE t (id INT PRIMARY KEY, a INT); INSERT INTO t VALUES (1, 1)")
-        self.script = self.table(columns) + "SELECT * FROM t;"
+        self.script = self.table(columns, WARN) + "SELECT * FROM t;"
         job = self.resume(self.script)
         self.next_rows(job, 1)
         return job
@@ -30,7 +31,7 @@ class Schemas(CaptureTest):
         self.without_gtids()
         insert = "INSERT INTO t (id, a, b, e, s) VALUES ({}, -1, 4000000000, 'é', 'ü');"
         self.server.run("CREATE TABLE t (id INT PRIMARY KEY, a INT, b INT UNSIGNED, e ENUM('é'), s VARCHAR(9));" + insert.format(-1))
-        script = self.table("ID INT, a BIGINT, b BIGINT, e STRING, s STRING") + "SELECT * FROM t;"
+        script = self.table("ID INT, a BIGINT, b BIGINT, e STRING, s STRING", WARN) + "SELECT * FROM t;"
         job = self.resume(script)
         self.next_rows(job, 1)
         self.stop(job)
@@ -89,7 +90,7 @@ class Schemas(CaptureTest):
         self.server.run("""CREATE TABLE t_1 (s TEXT); INSERT INTO t_1 VALUES ('a'); CREATE VIEW t_9 AS SELECT * FROM t_1;
                            CREATE TABLE t_1x (s TEXT); INSERT INTO t_1x VALUES ('b')""")
         columns = "d STRING METADATA FROM 'database_name', n STRING METADATA FROM 'table_name', s STRING"
-        job = self.follow(f"CREATE TABLE t ({columns}) WITH ({self.server.capture_options('t_[0-9]+', 'shop.*')}); SELECT * FROM t;")
+        job = self.follow(f"CREATE TABLE t ({columns}) WITH ({self.server.capture_options('t_[0-9]+', 'shop.*')}{WARN}); SELECT * FROM t;")
         self.expect(job, "", "+I[shop, t_1, a]")
         self.server.run("CREATE DATABASE shop2 CHARSET latin1; CREATE TABLE IF NOT EXISTS shop2.t_2 (x INT, s TEXT)")
         self.expect(job, "INSERT INTO shop2.t_2 VALUES (0, 'é'); DROP DATABASE shop2", "+I[shop2, t_2, é]")
@@ -109,7 +110,7 @@ class Schemas(CaptureTest):
         self.server.run("""CREATE TABLE p (id INT PRIMARY KEY);
                            CREATE TABLE t (id INT, FOREIGN KEY (id) REFERENCES p (id) ON DELETE CASCADE);
                            INSERT INTO p VALUES (1); INSERT INTO t VALUES (1)""")
-        job = self.watch("id INT")
+        job = self.watch("id INT", WARN)
         self.expect(job, "", "+I[1]")
         self.assertEqual("has a cascading foreign key to 'shop.p'" in printed_by(job), self.server.version != "9")
         if self.server.version == "9":
