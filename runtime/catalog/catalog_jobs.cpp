@@ -178,7 +178,10 @@ api::SubmitRequest CatalogJobs::pack_dataflow(const Dataflow& dataflow, const st
   api::ScriptRequest request = owned_script(script, dataflow.views.at(0).owner, "UTC");
   request.name = dataflow.name;
   request.options[kOwnViewsOption] = links_text(CatalogLinks{.defines = dataflow.views});
-  return pack(std::move(request), [&](CatalogLinks& links) { links.replaces = dataflow.replaces; });
+  return pack(std::move(request), [&](CatalogLinks& links) {
+    links.replaces = dataflow.replaces;
+    links.first_unseen_job = dataflow.first_unseen_job;
+  });
 }
 
 api::SubmitRequest CatalogJobs::pack_view_script(const CatalogObject& view, const std::string& script) {
@@ -322,8 +325,10 @@ void CatalogJobs::await_upgraded_job(std::uint64_t id, const api::ChangeInfo& ch
       if (note.is(note_code::kRolledBack) && note.subject == std::to_string(change.id)) throw Failure(if_undone + ", because " + note.text);
     }
   }
-  if (job.status == "failed")
-    throw Failure("the statement has taken effect, but its job has failed: " + job.message, job.details.value_or(ErrorDetails()));
+  if (job.status == "failed") {
+    const char* advice = was_backfilled(change) ? "" : "; if the source no longer has the row that causes this, set 'weir.backfill' = 'on'";
+    throw Failure("the statement has taken effect, but its job has failed: " + job.message + advice, job.details.value_or(ErrorDetails()));
+  }
   if (job.status != "running") notices_.push_back(job_status_notice(job));
 }
 

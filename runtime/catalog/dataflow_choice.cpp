@@ -47,9 +47,11 @@ class DataflowChooser {
     DataflowChoices choices;
     Jobs connected = own_;
     for (const ViewEdit& edit : edits_) add_jobs_of_views(edit.view, connected);
-    for (const ViewEdit& edit : edits_) add_jobs_of_sources(edit.view, connected);
+    for (const ViewEdit& edit : edits_) add_jobs_of_sources(edit, connected);
     if (std::ranges::any_of(edits_, asks_to_share)) add_dependents(connected);
-    if (connected != own_ || own_.size() > 1) {
+    if (own_.empty()) choices.ended_neighbor = ended_neighbor();
+    // A backfill would wait for the view of a job that is not running.
+    if ((connected != own_ || own_.size() > 1) && !(own_.empty() && reads_ended_job())) {
       const CatalogLinks* target = *std::ranges::max_element(
           connected, {}, [&](const CatalogLinks* job) { return std::tuple(is_pinned(*job, connected), job->defines.size(), ~job->job); });
       const Jobs moved = movable_jobs(connected, *target);
@@ -58,6 +60,7 @@ class DataflowChooser {
       if (own_.empty() && !moved.empty()) choices.shared.push_back(with_edits(target, {}));
     }
     if (own_.size() == 1 || (own_.empty() && !takes_source(connected))) choices.separate = with_edits(own_.empty() ? nullptr : own_[0], {});
+    if (choices.separate && own_.empty()) choices.separate->first_unseen_job = newest_job() + 1;
     return choices;
   }
 
@@ -93,6 +96,28 @@ class DataflowChooser {
   }
   bool may_join(const CatalogLinks& links) const { return is_stored_job_of_owner(links) && links.is_dataflow(); }
 
+  std::uint64_t newest_job() const { return all_.empty() ? 0 : std::ranges::max_element(all_, {}, &CatalogLinks::job)->job; }
+
+  bool reads_view_of(const CatalogLinks& links) const {
+    const auto is_its_view = [&](const std::string& key) { return links.defined(key) != nullptr; };
+    return std::ranges::any_of(edits_, [&](const ViewEdit& edit) { return std::ranges::any_of(edit.view.reads, is_its_view); });
+  }
+
+  bool reads_ended_job() const {
+    return std::ranges::any_of(all_, [&](const CatalogLinks& links) { return ended_.contains(links.job) && reads_view_of(links); });
+  }
+
+  std::uint64_t ended_neighbor() const {
+    for (const CatalogLinks& links : all_) {
+      if (!ended_.contains(links.job) || !links.is_dataflow() || links.defines[0].owner != owner_) continue;
+      const auto shares_source = [&](const ViewEdit& edit) {
+        return std::ranges::any_of(edit.view.sources, [&](const std::string& source) { return reads_source(links, source); });
+      };
+      if (reads_view_of(links) || std::ranges::any_of(edits_, shares_source)) return links.job;
+    }
+    return 0;
+  }
+
   void add_jobs_of_views(const CatalogObject& view, Jobs& jobs) const {
     for (const CatalogLinks& links : all_) {
       const auto is_its_view = [&](const std::string& key) { return links.defined(key) != nullptr; };
@@ -100,13 +125,13 @@ class DataflowChooser {
     }
   }
 
-  /// If several jobs read a source, one of them suffices.
-  void add_jobs_of_sources(const CatalogObject& view, Jobs& jobs) const {
-    for (const std::string& source : view.sources) {
-      if (std::ranges::any_of(jobs, [&](const CatalogLinks* job) { return reads_source(*job, source); })) continue;
-      const auto reader =
-          std::ranges::find_if(all_, [&](const CatalogLinks& links) { return may_join(links) && reads_source(links, source); });
-      if (reader != all_.end()) add(jobs, *reader);
+  /// If several jobs read a source, one of them suffices, unless the statement asks to share.
+  void add_jobs_of_sources(const ViewEdit& edit, Jobs& jobs) const {
+    for (const std::string& source : edit.view.sources) {
+      const auto is_reader = [&](const CatalogLinks* job) { return reads_source(*job, source); };
+      for (const CatalogLinks& links : all_) {
+        if (may_join(links) && is_reader(&links) && (asks_to_share(edit) || std::ranges::none_of(jobs, is_reader))) add(jobs, links);
+      }
     }
   }
 

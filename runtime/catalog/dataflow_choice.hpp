@@ -17,6 +17,7 @@ struct Dataflow {
   std::string name = {};  // of the job
   std::vector<CatalogObject> views = {};
   std::vector<CatalogLinks::Version> replaces = {};  // the job itself, and the jobs whose views move to it
+  std::uint64_t first_unseen_job = 0;                // as in CatalogLinks
 
   static Dataflow of(const CatalogLinks& links) { return {links.job, links.job_name, links.defines, {links.version()}}; }
 };
@@ -26,6 +27,7 @@ struct DataflowChoices {
   std::vector<Dataflow> shared = {};
   /// Leaves the views where they are, or starts a new job. Absent if the edits span several jobs, or if a new job would take a source away.
   std::optional<Dataflow> separate = {};
+  std::uint64_t ended_neighbor = 0;  // a stopped or failed job that a new view would otherwise join
 };
 
 /// `all` has the links of every entry and job. A job among `ended` is joined by no other view.

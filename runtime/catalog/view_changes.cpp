@@ -83,7 +83,15 @@ std::string undone_prefix(const ViewEdits& edits) {
 }  // namespace
 
 void ViewChanges::apply(const ViewEdits& edits) {
-  retry_while_overtaken([&] { apply_first_possible(choose(edits), edits); });
+  const std::vector<std::string> earlier = jobs_.notices();
+  retry_while_overtaken([&] {
+    jobs_.notices() = earlier;
+    const DataflowChoices choices = choose(edits);
+    apply_first_possible(choices, edits);
+    if (choices.ended_neighbor == 0) return;
+    jobs_.notices().push_back("the view does not join job " + std::to_string(choices.ended_neighbor) + ", which is not running; " +
+                              "after you have started that job, ALTER MATERIALIZED VIEW ... SET ('dataflow' = 'shared') moves it there");
+  });
 }
 
 void ViewChanges::apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits) {
@@ -165,7 +173,7 @@ void ViewChanges::run_separately(const Dataflow& dataflow, const ViewEdits& edit
   if (dataflow.views.size() > 1) {
     for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
   }
-  if (dataflow.job == 0) return jobs_.await_input(jobs_.start_views(packed), std::ranges::any_of(edits, &ViewEdit::reads_topic));
+  if (dataflow.job == 0) return jobs_.await_input(start_job(dataflow, packed), std::ranges::any_of(edits, &ViewEdit::reads_topic));
   const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
     for (const ViewEdit& edit : edits) {
       const std::optional<CatalogObject> now = catalog_.find(edit.view);
@@ -175,6 +183,17 @@ void ViewChanges::run_separately(const Dataflow& dataflow, const ViewEdits& edit
     }
   };
   jobs_.await_upgrade(request_upgrade(dataflow, view_upgrade_request(packed, dataflow, edits), check_unchanged), undone_prefix(edits));
+}
+
+std::uint64_t ViewChanges::start_job(const Dataflow& dataflow, const api::SubmitRequest& packed) try {
+  return jobs_.start_views(packed);
+} catch (const Failure&) {
+  const auto is_unseen = [&](const CatalogLinks& links) {
+    return dataflow.first_unseen_job != 0 && links.job >= dataflow.first_unseen_job;
+  };
+  const std::string state = current_catalog_failure().sqlstate();
+  if (state == sqlstate::kSerializationFailure.code && std::ranges::any_of(catalog_.job_links(), is_unseen)) throw OvertakenChange();
+  throw;
 }
 
 CatalogJobs::Upgrade ViewChanges::request_upgrade(const Dataflow& dataflow, const api::ChangeRequest& request,

@@ -36,6 +36,7 @@ class ViewChanges {
                                        const std::function<void()>& check = {});
   /// Returns why the views cannot run in that job, or an empty string once they do.
   std::string try_to_share(const Dataflow& dataflow, const ViewEdits& edits);
+  std::uint64_t start_job(const Dataflow& dataflow, const api::SubmitRequest& packed);
   void run_separately(const Dataflow& dataflow, const ViewEdits& edits, const api::SubmitRequest& packed);
   api::SubmitRequest pack(const Dataflow& dataflow, const ViewEdits& edits);
 

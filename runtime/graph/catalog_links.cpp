@@ -124,6 +124,7 @@ std::string links_text(const CatalogLinks& links) {
   append_linked_objects(text += ';', "D", links.defines);
   append_linked_objects(text, "U", links.uses);
   for (const auto& [job, digest] : links.replaces) append_link_record(text, {"R", std::to_string(job), std::to_string(digest)});
+  if (links.first_unseen_job != 0) append_link_record(text, {"N", std::to_string(links.first_unseen_job)});
   return text;
 }
 
@@ -143,6 +144,8 @@ Result<CatalogLinks> parse_links(std::string_view text) {
       const auto digest = parse_whole<std::uint64_t>(fields[2]);
       if (!job || !digest) return damaged;
       links.replaces.push_back({*job, *digest});
+    } else if (fields.size() == 2 && fields[0] == "N") {
+      links.first_unseen_job = parse_whole<std::uint64_t>(fields[1]).value_or(0);
     } else if (std::optional<CatalogObject> object = linked_object(fields)) {
       (fields[0] == "D" ? links.defines : links.uses).push_back(std::move(*object));
     } else {

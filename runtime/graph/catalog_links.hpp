@@ -83,6 +83,8 @@ struct CatalogLinks {
   std::vector<CatalogObject> uses = {};
   /// What the links of a dataflow were derived from: its previous links, and those of the jobs whose views it takes over.
   std::vector<Version> replaces = {};
+  /// For a new dataflow: the first job that was not yet known when no other job could take its views.
+  std::uint64_t first_unseen_job = 0;
 
   /// False for the job of a script or of an INSERT.
   bool is_stored() const { return !defines.empty() && !defines[0].is_of_script(); }

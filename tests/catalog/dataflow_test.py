@@ -83,6 +83,35 @@ class Sharing(DataflowTest):
         self.write("clicks", {"page": 1, "ts": "2026-03-01 10:05:00"})
         self.await_rows("TABLE named", [["home", 2], ["home", 1]])
 
+    def test_a_view_is_filled_from_the_right_column_of_nested_aggregates(self):
+        self.create_table("t", "k INT")
+        self.write("t", {"k": 7}, {"k": 7}, {"k": 9})
+        self.sql("""CREATE MATERIALIZED VIEW counts AS SELECT k, COUNT(*) * 10 AS n FROM t GROUP BY k;
+            CREATE MATERIALIZED VIEW histogram AS SELECT n, COUNT(*) * 10 AS size FROM counts GROUP BY n;
+            CREATE MATERIALIZED VIEW total AS SELECT SUM(size) FROM histogram""")
+        self.await_rows("TABLE total", [[20]])
+
+    def test_concurrent_first_views_share_a_job_and_later_ones_avoid_a_stopped_job(self):
+        for table in "t", "u":
+            self.create_table(table, "k INT")
+            self.write(table, {"k": 1})
+        with ThreadPoolExecutor(3) as pool:
+            list(pool.map(self.sql, [f"CREATE MATERIALIZED VIEW v{i} AS SELECT k + {i} AS k FROM t" for i in range(3)]))
+        self.assertEqual(self.views_by_job(), [["v0", "v1", "v2"]])
+        self.weir("stop", "v0", "--wait")
+        self.sql("CREATE MATERIALIZED VIEW other AS TABLE u")
+        for view in "counted AS SELECT COUNT(*) FROM t", "joined AS SELECT k FROM u JOIN v0 USING (k)":
+            self.assertIn("which is not running", " ".join(self.attempt(f"CREATE MATERIALIZED VIEW {view}")["notices"]))
+        self.weir("start", "v0")
+        self.sql("ALTER MATERIALIZED VIEW counted SET ('dataflow' = 'shared')")
+        self.assertEqual(self.views_by_job(), [["counted", "joined", "v0", "v1", "v2"], ["other"]])
+        self.await_rows("SELECT * FROM counted, joined", [[1, 1]])
+
+    def test_an_error_in_the_definition_of_a_table_is_reported(self):
+        self.create_table("t", "k INT")
+        refusal = self.api("bob", "POST", "query", {"sql": "CREATE MATERIALIZED VIEW v AS TABLE t"}, status=403)
+        self.assertIn("permission denied", str(refusal))
+
     def test_separate_views_move_into_one_job(self):
         self.create_sales()
         self.sell()
@@ -138,11 +167,12 @@ class Failures(DataflowTest):
         self.create_table("t", "k INT, x INT")
         self.write("t", {"k": 1, "x": 5})
         self.sql("""CREATE MATERIALIZED VIEW shares WITH ('parallelism.default' = '2') AS SELECT k, SUM(100 / x) AS s FROM t GROUP BY k;
-            CREATE MATERIALIZED VIEW best AS SELECT MAX(s) FROM shares; CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM t""")
+            CREATE MATERIALIZED VIEW best AS SELECT MAX(s) FROM shares; CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM t;
+            CREATE MATERIALIZED VIEW size AS SELECT COUNT(*) FROM shares""")
         self.write("t", {"k": 1, "x": 0}, {"k": 2, "x": 2})
         self.await_rows("TABLE counted", [[3]])
         self.wait_until(lambda: not self.attempt("TABLE counted")["notices"] and self.attempt("TABLE best")["notices"], "the notices")
-        for view, rows in ("shares", [["1", "20"]]), ("best", [["20"]]):
+        for view, rows in ("shares", [["1", "20"]]), ("best", [["20"]]), ("size", [["1"]]):
             result = self.attempt(f"TABLE {view}")
             self.assertEqual(result["rows"], rows)
             self.assertRegex(result["notices"][0], f"'{view}' is stale, because the query of 'shares' has failed")

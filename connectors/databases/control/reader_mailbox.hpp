@@ -26,7 +26,7 @@ struct ReaderRequest {
 /// How a target may differ after a cascade that it cannot repeat exactly. The later one includes the earlier.
 enum class Suspicion : std::uint8_t {
   Orphans,  // the source's collation has matched more child rows than the target's
-  AnyRow,   // it has changed a virtual column
+  AnyRow,   // it has changed a virtual column, or came from a table that is not mirrored
 };
 
 class ReaderMailbox {

@@ -103,7 +103,8 @@ void HoldPlan::follow_links() {
     for (const auto& [database, name] : names_[table]) hold.names.insert(name);
     for (auto [link, end] = links.equal_range(table); link != end; ++link) {
       if (is_held(link->second) || is_discarded(link->second)) continue;
-      set_hold(link->second, TableHold::Cause::Link, "it shares a name or a cascading foreign key with the table '" + hold.name + "'");
+      set_hold(link->second, TableHold::Cause::Link,
+               "it takes the name of the held table '" + hold.name + "', or shares a cascading foreign key with it");
       pending.push_back(link->second);
     }
   }

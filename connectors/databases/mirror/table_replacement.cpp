@@ -84,7 +84,7 @@ class RowReplacer {
     const std::vector<std::string> old_key = quoted_key(dialect_, definition);
     std::vector<std::string> conditions;
     for (const std::string& column : quoted_key(dialect_, wanted_))
-      conditions.push_back("weir_new." + column + " = " + old + "." + old_key[conditions.size()]);
+      conditions.push_back(("weir_new." + column).append(" = ").append(old).append(".").append(old_key[conditions.size()]));
     return " WHERE NOT EXISTS (SELECT 1 FROM " + successor + " weir_new WHERE " + joined(conditions, " AND ") + ")";
   }
 
@@ -145,6 +145,7 @@ class RowReplacer {
 
   std::vector<std::string> declared_types(const TableDefinition& definition) const {
     std::vector<std::string> types;
+    types.reserve(definition.columns.size());
     for (std::uint32_t place = 0; place < definition.columns.size(); ++place) types.push_back(dialect_.column_type(definition, place));
     return types;
   }

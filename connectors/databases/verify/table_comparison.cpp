@@ -78,8 +78,11 @@ api::VerifiedTableInfo TableComparison::compare_orphans() {
       refers += " AND " + own->name + " IS NOT NULL";
       matches += " AND weir_parent" + referenced->name.substr(std::string_view(kComparedAlias).size()) + " = " + own->name;
     }
-    const std::string orphans =
-        refers + " AND NOT EXISTS (SELECT 1 FROM " + dialect.quoted(parent->stored_as) + " weir_parent WHERE " + matches + ")";
+    const std::string orphans = (refers + " AND NOT EXISTS (SELECT 1 FROM ")
+                                    .append(dialect.quoted(parent->stored_as))
+                                    .append(" weir_parent WHERE ")
+                                    .append(matches)
+                                    .append(")");
     for (RowTexts& key : target_.select(target_.key_texts(), orphans, " LIMIT " + std::to_string(kMostDifferingRows)))
       suspects_[identity_of(key)] = std::move(key);
   }

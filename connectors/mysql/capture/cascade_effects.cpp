@@ -20,6 +20,11 @@ std::optional<databases::Suspicion> suspicion_of(const TableSchema& schema) {
   return suspicion;
 }
 
+bool is_read(const TrackedTable* table) {
+  return table != nullptr && table->is_known &&
+         std::ranges::any_of(table->scans, [](const auto& scan) { return !scan.second.is_suspended(); });
+}
+
 }  // namespace
 
 bool may_cascade(const std::set<std::string>& columns, const RowShape& shape, std::string_view before, std::string_view after) {
@@ -31,16 +36,21 @@ bool may_cascade(const std::set<std::string>& columns, const RowShape& shape, st
 void CascadeEffects::find_effects() {
   if (std::exchange(version_, session_.version) == session_.version) return;
   effects_.clear();
+  with_unknown_ancestors_.clear();
   for (const auto& [key, table] : session_.state.tables) {
     if (table.scans.empty() || table.schema.foreign_keys.empty()) continue;
-    const std::optional<databases::Suspicion> suspicion = session_.options.mirror ? suspicion_of(table.schema) : std::nullopt;
+    const Ancestors ancestors = session_.ancestors(table);
+    const auto is_unread = [&](const auto& ancestor) { return !is_read(session_.find(ancestor.first)); };
+    const bool has_unread_ancestor = std::ranges::any_of(ancestors, is_unread);
+    std::optional<databases::Suspicion> suspicion;
+    if (session_.options.mirror) suspicion = has_unread_ancestor ? databases::Suspicion::AnyRow : suspicion_of(table.schema);
     if (session_.options.mirror && !suspicion) continue;
     std::set<std::string> followers;
     for (const auto& [scan, progress] : table.scans) {
       if (KeepingPolicy(session_).follows_cascades(table, session_.scan(scan))) followers.insert(scan);
     }
-    for (auto& [parent, columns] : session_.ancestors(table))
-      effects_.emplace(parent, Effect{table.name, std::move(columns), suspicion, followers});
+    for (const auto& [parent, columns] : ancestors) effects_.emplace(parent, Effect{table.name, columns, suspicion, followers});
+    if (has_unread_ancestor && !session_.options.mirror) with_unknown_ancestors_.push_back(table.name);
   }
 }
 
@@ -61,6 +71,23 @@ void CascadeEffects::on_change(const TableName& parent, const RowShape* shape, s
       if (!progress.has_rows()) continue;
       if (progress.keeps_rows && progress.is_copying && !after.empty()) disturbed_copies_.emplace(child, scan);
       else if (scan != kParentScan && !followers.contains(scan)) KeepingPolicy(session_).on_missed_cascade(child, scan, parent);
+    }
+  }
+}
+
+/// An update cannot be ruled out without its rows, but in a mirror it is too common to verify a table for it.
+void CascadeEffects::on_undecoded_change(const TableName& parent, Change change) {
+  const auto [first, end] = effects_.equal_range(parent);
+  const bool follows_updates = std::any_of(first, end, [](const auto& effect) { return !effect.second.columns.empty(); });
+  if (change == Change::Delete || (follows_updates && !session_.options.mirror)) on_change(parent, nullptr, {}, {});
+}
+
+void CascadeEffects::on_any_deletion(const TableName& table) {
+  find_effects();
+  for (const TableName& child : with_unknown_ancestors_) {
+    if (child == table || child.database != table.database) continue;
+    for (const auto& [scan, progress] : session_.find(child)->scans) {
+      if (scan != kParentScan && progress.has_rows()) KeepingPolicy(session_).on_missed_cascade(child, scan, table);
     }
   }
 }

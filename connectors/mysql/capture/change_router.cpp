@@ -148,8 +148,10 @@ void ChangeRouter::route_rows(const binlog::Event& event, Transaction& transacti
   MappedTable& mapped = found->second;
   if (mapped.version != session_.version) bind(mapped);
   if (std::exchange(mapped.version, session_.version) != session_.version) mapped.has_cascade_effects = cascades_.has_effects(mapped.name);
-  if (mapped.has_cascade_effects && mapped.bindings.empty() && rows.has_before && !rows.has_after && !rows.skips_foreign_keys)
-    cascades_.on_change(mapped.name, nullptr, {}, {});
+  const bool checks_keys = rows.has_before && !rows.skips_foreign_keys;
+  if (checks_keys && mapped.has_cascade_effects && mapped.bindings.empty())
+    cascades_.on_undecoded_change(mapped.name, rows.has_after ? CascadeEffects::Change::Update : CascadeEffects::Change::Delete);
+  if (checks_keys && !rows.has_after) cascades_.on_any_deletion(mapped.name);
   if (window && mapped.bindings.empty() && rows.has_before && window->ancestors.contains(mapped.name)) window->is_incomplete = true;
   if (mapped.bindings.empty()) return;
   if (!rows.is_complete) return schemas_.policy().on_unreadable_write(session_.edit(mapped.name), "binlog_row_image = FULL");

@@ -79,7 +79,7 @@ TableShape CatalogWatch::read_same_table(Connection& server, std::size_t index) 
   std::optional<TableShape> shape = read_table_shape(server, name, session_.options().publication_name());
   if (!shape) {
     session_.lose(session_.title_of(index), PositionLoss::Gone, "it was dropped or renamed",
-                  "if it was renamed, rename it back and resume");
+                  progress.keeps_rows ? "resume the job when a table has that name again" : "if it was renamed, rename it back and resume");
   }
   if (is_replaced(progress, *shape) && !progress.keeps_rows) {
     session_.lose(session_.title_of(index), PositionLoss::Replaced,

@@ -189,7 +189,14 @@ void prepare_publication(Connection& server, CaptureSession& session, const std:
     if (!session.progress()[i].is_bound() && shapes[i].publication.version.empty()) lacking.insert(session.table(i).name);
   }
   const bool has_none = std::ranges::all_of(shapes, [](const TableShape& shape) { return shape.publication.version.empty(); });
-  if (!lacking.empty() && !(has_none && may_be_foreign(server, session))) publish(server, session, lacking);
+  if (lacking.empty() || (has_none && may_be_foreign(server, session))) return;
+  try {
+    publish(server, session, lacking);
+  } catch (const ServerRefusal& refusal) {
+    // During a backfill, two sources of the job may add a table at once. The next attempt finds it there.
+    if (refusal.report().state == "42710" || refusal.report().state == "23505") throw Failure(refusal.what());
+    throw;
+  }
 }
 
 bool may_be_foreign(Connection& server, const CaptureSession& session) {

@@ -25,7 +25,7 @@ class PostgresChecksumSql final : public databases::ChecksumSql {
 
   std::string comparable_text_of(const TargetColumn& column) const override {
     using enum databases::TypeKind;
-    const std::string text = text_of(column);
+    std::string text = text_of(column);
     if (column.source.kind == Decimal)
       return "CASE WHEN strpos(" + text + ", '.') > 0 THEN rtrim(rtrim(" + text + ", '0'), '.') ELSE " + text + " END";
     if (column.source.kind == Char) return "rtrim(" + text + ")";

@@ -38,6 +38,12 @@ constexpr const char* kViewStatements = R"(
   UNION ALL SELECT format('ALTER %s %s OWNER TO %s', v.kind, v.name, v.relowner::regrole)
   UNION ALL SELECT 'REFRESH MATERIALIZED VIEW ' || v.name WHERE v.kind <> 'VIEW' AND v.relispopulated)";
 
+/// Runs the statement `s`, one of those above, and names it in an error.
+constexpr const char* kCreateView = R"(
+  BEGIN EXECUTE s; EXCEPTION WHEN syntax_error_or_access_rule_violation THEN
+    RAISE EXCEPTION 'a view does not fit the new columns of %: %, in: %', altered, SQLERRM, left(regexp_replace(s, '\s+', ' ', 'g'), 120)
+    USING ERRCODE = SQLSTATE; END;)";
+
 }  // namespace
 
 /// A materialized view is filled only when it has its owner again, so that its functions do not run with the rights of the mirror.
@@ -47,7 +53,7 @@ std::string with_recreated_views(const std::string& table, const std::string& st
                             "BEGIN " + execution + "EXCEPTION WHEN feature_not_supported THEN FOR v IN " + kDependentViews +
                             " LOOP drops := format('DROP %s %s', v.kind, v.name) || drops; creations := creations || ARRAY(" +
                             kViewStatements + "); END LOOP; FOREACH s IN ARRAY coalesce(drops, '{}') LOOP EXECUTE s; END LOOP; " +
-                            execution + "FOREACH s IN ARRAY coalesce(creations, '{}') LOOP EXECUTE s; END LOOP; END");
+                            execution + "FOREACH s IN ARRAY coalesce(creations, '{}') LOOP " + kCreateView + " END LOOP; END");
 }
 
 std::string drop_unless_viewed(const std::string& table, const std::string& column, const std::string& unused) {

@@ -165,11 +165,26 @@ bool has_current_basis(const ClusterState& state, const CatalogLinks& links) {
   });
 }
 
+/// Whether a concurrent statement has started a job that the views of a new dataflow should join instead.
+bool has_unseen_neighbor(const ClusterState& state, const CatalogLinks& links) {
+  const auto shares_source = [&](const CatalogObject& other) {
+    return std::ranges::any_of(links.defines, [&](const CatalogObject& view) {
+      return view.owner == other.owner && std::ranges::find_first_of(view.sources, other.sources) != view.sources.end();
+    });
+  };
+  return links.first_unseen_job != 0 && std::ranges::any_of(catalog_of(state), [&](const CatalogLinks& other) {
+           return other.job >= links.first_unseen_job && std::ranges::any_of(other.defines, shares_source);
+         });
+}
+
 Result<void> check_links(const ClusterState& state, const command::Submit& submit) {
   const auto repeats = [&](const auto& job) { return !submit.token.empty() && job.second.token == submit.token; };
   if (!submit.spec.links || std::ranges::any_of(state.jobs(), repeats)) return {};
   const JobId id = state.content().next_job;
-  return LinkCheck(state, {id, ""}, links_of_job(id, submit.spec.name, *submit.spec.links)).run();
+  const CatalogLinks links = links_of_job(id, submit.spec.name, *submit.spec.links);
+  if (const Result<void> right = LinkCheck(state, {id, ""}, links).run(); !right) return right.error();
+  if (has_unseen_neighbor(state, links)) return Error{kChangedConcurrently, sqlstate::kSerializationFailure};
+  return {};
 }
 
 Result<void> check_links(const ClusterState& state, const command::ChangeJob& change) {

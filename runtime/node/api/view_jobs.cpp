@@ -1,8 +1,11 @@
 // What the leader tells the nodes that read materialized views (wire/view_reader_messages.hpp).
+#include <algorithm>
+
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/coordination/stale_views.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
 #include <weir/graph/generated_slots.hpp>
 #include <weir/node/api_handlers.hpp>
 #include <weir/node/job_view.hpp>
@@ -10,6 +13,16 @@
 #include <weir/wire/view_reader_messages.hpp>
 
 namespace weir::handlers {
+namespace {
+
+bool has_stale_rows(const LiveJob& live) {
+  const auto is_stale = [](const auto& metric) { return metric.name == drift::kTablesWithStaleRows && metric.value > 0; };
+  return std::ranges::any_of(live.figures, [&](const auto& task) {
+    return std::ranges::any_of(task.second.operators, [&](const auto& op) { return std::ranges::any_of(op.metrics, is_stale); });
+  });
+}
+
+}  // namespace
 
 void get_view_jobs(const LeaderCall& asked) {
   wire::ViewJobs list;
@@ -29,6 +42,12 @@ void get_view_jobs(const LeaderCall& asked) {
     for (const OperatorParts& stored : record.manifests.front().operators) {
       if (stored.name.starts_with(kViewPrefix)) job.views.push_back(stored.name.substr(kViewPrefix.size()));
     }
+    if (const LiveJob* live = asked.control.live(id); live == nullptr || !has_stale_rows(*live)) continue;
+    const std::string cause =
+        "job " + std::to_string(id) + " has missed a change such as TRUNCATE; 'weir rebuild' computes its views again";
+    for (const std::string& view : job.views)
+      job.stale.try_emplace(
+          view, std::string("materialized view '").append(view).append("' may have rows that its source has lost: ").append(cause));
   }
   asked.call->answer(http::kOk, wire::encode(list));
 }

@@ -4,6 +4,7 @@
 
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
+#include <weir/coordination/worker_errors.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
 
@@ -64,6 +65,8 @@ BackfillRun BackfillRequest::dry_run(const api::SubmitRequest& old, const api::S
 }
 
 void BackfillRequest::take_report(const Result<JobOutline>& outline, const api::ChangeRequest& request) {
+  // An interrupted comparison does not show that the upgrade can do without a backfill.
+  if (!outline && outline.error().is(error_codes::kWorkerKilled)) choices_.requested = true;
   if (!outline) return rule_out(outline.error().message);
   report_ = outline->effects;
   if (!report_) return;

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/coordination/worker_errors.hpp>
 #include <weir/encoding/base64.hpp>
 #include <weir/node/error_report.hpp>
 #include <weir/node/exit_status.hpp>
@@ -51,7 +52,8 @@ Result<std::string> described(const JobCheckOptions& options, const std::filesys
   if (!run) return Error{"the process that reads the bundle: " + run.error().message};
   if (run->status == 0) return run->output;
   if (const auto error = read_error_report(json_in(run->output)); error && run->status == kMisused) return *error;
-  return Error{"the process that reads the bundle " + how_it_ended(*run, options.program)};
+  const std::string ending = "the process that reads the bundle " + how_it_ended(*run, options.program);
+  return run->signal != 0 ? Error{ending, ErrorDetails{.code = error_codes::kWorkerKilled}} : Error{ending};
 }
 
 }  // namespace

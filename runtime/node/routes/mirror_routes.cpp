@@ -36,12 +36,17 @@ void add_sink_report(api::MirrorInfo& mirror, const api::MirrorInfo& sink) {
   }
 }
 
-/// The schema of a PostgreSQL table may be omitted if that is unambiguous.
+std::string without_quotes(std::string name) {
+  std::erase(name, '"');
+  return name;
+}
+
+/// Quotes, and the schema of a PostgreSQL table, may be omitted if that is unambiguous.
 Result<std::string> full_table_name(const api::MirrorInfo& mirror, const std::string& name) {
   std::vector<std::string> matches;
   for (const api::MirrorTableInfo& table : mirror.tables) {
     if (table.name == name) return name;
-    if (table.name.ends_with("." + name)) matches.push_back(table.name);
+    if (("." + without_quotes(table.name)).ends_with("." + without_quotes(name))) matches.push_back(table.name);
   }
   if (matches.size() == 1) return matches.front();
   if (matches.empty()) return Error{"the mirror has no table '" + name + "'"};
@@ -51,7 +56,8 @@ Result<std::string> full_table_name(const api::MirrorInfo& mirror, const std::st
 std::vector<FoundMirror> find_mirrors(const AskTasks& ask_tasks, std::uint64_t job) {
   std::vector<FoundMirror> mirrors;
   std::vector<api::MirrorInfo> sinks;
-  const auto answers = ask_tasks ? ask_tasks({.job = job, .view = std::string(kMirrorQuestion)}) : std::vector<wire::TaskViews>();
+  // A question for one job would also have to name its attempt.
+  const auto answers = ask_tasks ? ask_tasks({.view = std::string(kMirrorQuestion)}) : std::vector<wire::TaskViews>();
   std::uint64_t attempt = 0;
   for (const wire::TaskViews& task : answers) attempt = task.job == job ? std::max(attempt, task.attempt) : attempt;
   for (const wire::TaskViews& task : answers) {

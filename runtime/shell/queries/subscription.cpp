@@ -124,8 +124,8 @@ Result<ChangePage, QueryError> Subscription::next(Duration wait) try {
     try {
       ChangePage page = step();
       available_ = steady_now();
-      if (page.kind != ChangePage::Kind::Nothing || stale_.empty()) last_notice_.clear();
-      else if (std::exchange(last_notice_, stale_) != stale_) return ChangePage{.notice = stale_};
+      if (stale_.empty()) last_notice_.clear();
+      else if (page.kind == ChangePage::Kind::Nothing && std::exchange(last_notice_, stale_) != stale_) return ChangePage{.notice = stale_};
       if (page.kind == ChangePage::Kind::Nothing) await_changes(wait);
       else if (page.kind != ChangePage::Kind::Changes || !page.rows.empty()) return page;
     } catch (const ViewUnavailable& cause) {

@@ -24,17 +24,35 @@ std::set<NodeId> operators_after(const JobGraph& graph, const std::string& name)
   return found;
 }
 
+std::string key_of_view(const sql::Sink& view) { return CatalogObject{CatalogObject::Kind::MaterializedView, view.name()}.key(); }
+
+/// Returns keys. A view that reads a failed one is affected even if it does not use the columns whose computation has failed.
+std::set<std::string> views_affected_by(const sql::ScriptJob& job, const std::string& failed_operator) {
+  const sql::JobRelations& relations = *job.planned.relations;
+  const std::set<NodeId> operators = operators_after(job.planned.graph, failed_operator);
+  std::set<std::string> keys;
+  for (const sql::RelationPtr& sink : relations.sinks) {
+    if (operators.contains(relations.streams.at(sink.get()).node)) keys.insert(key_of_view(static_cast<const sql::Sink&>(*sink)));
+  }
+  for (std::size_t known = 0; std::exchange(known, keys.size()) != keys.size();) {
+    for (const CatalogObject& view : job.views) {
+      if (std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); })) keys.insert(view.key());
+    }
+  }
+  return keys;
+}
+
 CatalogLinks views_to_suspend(const ScriptBundle& bundle, const Options& options, const std::string& failed_operator) {
   const sql::PlannedScript planned = plan_bundle(bundle, options);
   const sql::ScriptJob& job = *planned.jobs().at(0);
   const sql::JobRelations& relations = *job.planned.relations;
-  const std::set<NodeId> affected = operators_after(job.planned.graph, failed_operator);
+  const std::set<std::string> affected = views_affected_by(job, failed_operator);
   CatalogLinks suspended;
   bool has_others = false;
   for (const sql::RelationPtr& relation : relations.sinks) {
     const auto& sink = static_cast<const sql::Sink&>(*relation);
     if (sql::suspended_layout(sink) != nullptr) continue;
-    if (!affected.contains(relations.streams.at(&sink).node)) {
+    if (!affected.contains(key_of_view(sink))) {
       has_others = true;
       continue;
     }

@@ -118,18 +118,17 @@ std::string GroupBy::identity() const {
 RelationFingerprint GroupBy::fingerprint(const Fingerprinter& plan) const {
   const RelationFingerprint& below = plan.of(input());
   RelationFingerprint made{.columns = items_at(below.columns, spec_.keys)};
-  made.base = hash_join(below.rows(), plan.of_ttl(spec_.time_to_live));
-  made.base = combined_fingerprint(made.base, std::set(made.columns.begin(), made.columns.end()));
+  const std::set keys(made.columns.begin(), made.columns.end());
+  made.base = combined_fingerprint(hash_join(below.rows(), plan.of_ttl(spec_.time_to_live)), keys);
   if (spec_.has_row_for_no_rows && !spec_.at_end) made.base = hash_integer(made.base);  // batch mode can resume streaming state
   if (spec_.windowing) made.base = hash_join(made.base, spec_.windowing->fingerprint(below));
   if (spec_.firing && plan.is_exact()) made.base = hash_join(made.base, plan.of_ttl(spec_.firing->allowed_lateness));
   for (const BoundAggregate& call : spec_.calls) {
     const Expressions without_indexes = mapped(call.inputs(), [](const Expression& value) { return Expression::column(0, value.type()); });
     const std::string function = plan.is_exact() ? call.with_inputs(without_indexes).identity() : columns()[made.columns.size()].origin;
-    Fingerprint result = combined_fingerprint(plan.of_identity(function), plan.of(call.inputs(), below.columns));
-    // A key may be the same aggregate of an aggregation further down.
-    while (std::ranges::count(made.columns, result) > 0) result = hash_integer(result);
-    made.columns.push_back(result);
+    // The keys tell it from the same aggregate of an aggregation further down, from which a key may be computed.
+    made.columns.push_back(
+        combined_fingerprint(combined_fingerprint(plan.of_identity(function), keys), plan.of(call.inputs(), below.columns)));
   }
   while (made.columns.size() < width()) made.columns.push_back(hash_join(made.base, width() - made.columns.size()));
   return made;

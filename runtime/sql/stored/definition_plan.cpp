@@ -168,9 +168,9 @@ class DefinitionPlanner {
       plan_.notices.push_back("the view follows Flink's rules, because its query is not valid in this session: " + error.message());
       try {
         return plan_dataflow_view(view);
-      } catch (const SqlError&) {
-        throw error;
+      } catch (const SqlError&) {  // NOLINT(bugprone-empty-catch): the error in the session's dialect is reported
       }
+      throw;
     }
   }
 
@@ -204,7 +204,7 @@ class DefinitionPlanner {
 
   /// Binds the view in a trial of its own, and returns its object.
   CatalogObject bind_view(const syntax::Statement& view) {
-    DefinitionTrial trial([this] { return objects_; }, script_, connectors_);
+    DefinitionTrial& trial = view_trials_.emplace_back([this] { return objects_; }, script_, connectors_);
     trial.settings = script_settings_of(view.table.options);
     const auto entry = std::make_shared<const CatalogEntry>(entry_of_view(view, texts_, script_.name));
     ScriptText& query = texts_.back();
@@ -349,6 +349,7 @@ class DefinitionPlanner {
   std::deque<ScriptText> texts_;  // the statement comes first
   DefinitionTrial written_{[this] { return objects_; }, script_, connectors_};
   DefinitionTrial stored_{[this] { return objects_; }, script_, connectors_};
+  std::deque<DefinitionTrial> view_trials_;  // an error may be located in one of their texts
   DefinitionPlan plan_;
 };
 

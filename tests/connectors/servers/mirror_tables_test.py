@@ -154,7 +154,40 @@ class Sources(MirrorTest):
         self.expect_equal()
 
 
+class OnCluster(MirrorTest):
+    def test_commands_reach_a_worker_and_the_cascades_of_a_skipped_table_are_repaired(self):
+        self.between("mysql", "postgres")
+        self.source.run("""CREATE TABLE `p.x` (id int PRIMARY KEY); INSERT INTO `p.x` VALUES (1), (2);
+            CREATE TABLE c (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES `p.x` (id) ON DELETE CASCADE); INSERT INTO c VALUES (1), (2)""")
+        self.start_nodes(2)
+        self.process = self.nodes[0]
+        self.weir("submit", self.script("mirror.sql", self.statement()))
+        self.expect_state("c", "following")
+        self.weir("mirror", "1", "skip", "p.x")
+        self.expect_state('"p.x"', "skipped")
+        self.source.run("DELETE FROM `p.x` WHERE id = 1")
+        self.expect(lambda: self.target.run("TABLE c"), ["2"])
+        self.weir("mirror", "1", "resume", "p.x")
+        self.expect_state('"p.x"', "following")
+        self.expect(self.verify, {})
+
+
 class DeclaredTables(MirrorTest):
+    def test_the_readers_of_a_view_are_told_of_a_missed_truncation(self):
+        self.between("postgres", "postgres")
+        self.source.run(self.source.keyless("t", "id int PRIMARY KEY") + "; INSERT INTO t VALUES (1)")
+        self.start_nodes(1)
+        script = f"""CREATE TABLE t (id INT) WITH ('connector' = 'postgres-cdc', 'schema-name' = 'public', 'hostname' = '127.0.0.1',
+            {self.source.server.login()}, 'port' = '{self.source.server.port}', 'database-name' = '{self.source.name}', 'table-name' = 't',
+            'scan.unlogged-changes' = 'warn'); CREATE MATERIALIZED VIEW v AS TABLE t;"""
+        self.weir("submit", self.script("view.sql", script))
+        self.wait_until(lambda: '[["1"]]' in self.weir("query", "TABLE v", "--json", status=None), "the snapshot")
+        self.source.run("TRUNCATE t")
+        self.wait_until(lambda: "may have rows that its source has lost" in self.weir("query", "TABLE v"), "the notice")
+        self.weir("rebuild", "view", "v")
+        self.wait_until(lambda: "may have rows" not in self.weir("query", "TABLE v"), "the end of the notice")
+        self.weir("cancel", "view")
+
     def test_a_truncation_fails_the_job_or_shows_in_its_health(self):
         for product, connector in ("mysql", "'mysql-cdc'"), ("postgres", "'postgres-cdc', 'schema-name' = 'public'"):
             self.between(product, product)

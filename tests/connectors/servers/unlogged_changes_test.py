@@ -9,7 +9,7 @@ from effort import effort, long_only
 from harness import printed_by
 from mysql_server import MySql
 from nodes import free_addresses
-from servers import Database, ScriptTest
+from servers import PASSWORD, Database, ScriptTest
 
 CASCADE = "ON DELETE CASCADE ON UPDATE CASCADE"
 
@@ -209,6 +209,21 @@ class InMySql(UnloggedTest):
             self.expect_health(differs=True)
             self.expect_equal(repair + "; REPLACE INTO t VALUES (3, 'f')")
             self.expect_health(differs=False)
+
+    def test_the_health_says_when_a_cascade_may_come_through_an_unreadable_table(self):
+        if self.server.version == "9":
+            self.skipTest("needs a server that does not log cascades")
+        self.server.run(f"""CREATE TABLE a (id INT PRIMARY KEY);
+            CREATE TABLE b (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES a (id) {CASCADE});
+            CREATE TABLE c (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES b (id) {CASCADE});
+            INSERT INTO a VALUES (1); INSERT INTO b VALUES (1); INSERT INTO c VALUES (1); CREATE USER reader IDENTIFIED BY '{PASSWORD}';
+            GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO reader; GRANT SELECT ON shop.c TO reader""")
+        self.capture_options = lambda table: self.server.capture_options(table).replace("'weir'", "'reader'")
+        self.start_job({"c": ("id INT", "c", ["c"])})
+        self.expect_equal()
+        self.expect_health(differs=False)
+        self.server.run("DELETE FROM a")
+        self.expect_health(differs=True)
 
     @long_only
     def test_a_large_table_is_kept_only_on_request(self):
