@@ -29,9 +29,13 @@ std::vector<TableStatement> TablePlacement::place() {
   auto& tables = target_.catalog.tables;
   for (const auto& [id, table] : tables) original_names_[id] = table.stored_as;
   std::vector<Claim> claims;
-  for (auto& [id, table] : tables) {
-    if (!is_finished(table) || table.stored_as == table.name() || !may_move(table)) continue;
-    if (const TargetTable* holder = stored_as(table.name()); holder == nullptr || may_move(*holder)) claims.push_back(claim_name(table));
+  // A claim may move a table that was in its place, which then needs a claim too.
+  for (std::size_t known = SIZE_MAX; std::exchange(known, claims.size()) != claims.size();) {
+    for (auto& [id, table] : tables) {
+      if (!is_finished(table) || table.stored_as == table.name() || !may_move(table)) continue;
+      if (std::ranges::count(claims, &table, &Claim::table) > 0) continue;
+      if (const TargetTable* holder = stored_as(table.name()); holder == nullptr || may_move(*holder)) claims.push_back(claim_name(table));
+    }
   }
   for (Claim& claim : claims) attribute_faults(claim.table->source.id, [&] { vacate(claim); });
   for (Claim& claim : claims) attribute_faults(claim.table->source.id, [&] { fill(claim); });

@@ -16,8 +16,10 @@ constexpr const char* kIdentityOfRelation = R"(
              WHERE indrelid = c.oid AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1) THEN 1
        ELSE 2 END)";
 
+/// The privilege is NULL for a table that was dropped after the snapshot of the query.
 std::string table_query(const std::string& number) {
-  return std::string("SELECT 'table', relkind = 'p', ") + kIdentityOfRelation + ", has_table_privilege(oid, 'SELECT'), " + kLogEnd +
+  return std::string("SELECT 'table', relkind = 'p', ") + kIdentityOfRelation + ", has_table_privilege(oid, 'SELECT') IS NOT FALSE, " +
+         kLogEnd +
          ", txid_snapshot_xmin(txid_current_snapshot()) % 4294967296, "
          "relkind <> 'p' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid), relnatts FROM pg_class c WHERE oid = " +
          number;

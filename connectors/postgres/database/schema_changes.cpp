@@ -42,6 +42,9 @@ std::optional<ColumnDefinitions> identify_columns(ColumnDefinitions logged, cons
 bool may_have_reused_name(const ColumnDefinitions& logged, const ColumnDefinitions& older, const ColumnDefinitions& newer,
                           std::uint32_t last_known) {
   if (!older.empty()) last_known = std::max(last_known, older.back().id);
+  // A new column in the place of the last old one may be that column, if it was renamed, written and then dropped.
+  const bool has_lost_last = !older.empty() && !has_column_id(logged, older.back().id) && !has_column_id(newer, older.back().id);
+  if (has_lost_last && !logged.empty() && !has_column_id(older, logged.back().id)) return true;
   bool last_old_is_gone = false;
   for (const ColumnDefinition& column : logged) {
     if (has_column_id(older, column.id)) last_old_is_gone = !has_column_id(newer, column.id);
