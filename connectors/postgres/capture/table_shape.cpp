@@ -25,20 +25,20 @@ std::string table_query(const std::string& number) {
          number;
 }
 
-/// The row `t` of pg_publication_tables for the table.
-std::string published_table(const std::string& number, const std::string& publication) {
-  return " pg_publication_tables t JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON relnamespace = n.oid AND "
-         "relname = tablename AND c.oid = " +
-         number + " AND t.pubname = " + quote_text(publication);
+/// Selects the OID and the row of pg_publication_tables, as JSON because its columns depend on the server's version.
+std::string published_tables_query(const std::string& publication) {
+  return "SELECT c.oid, to_jsonb(t) FROM pg_publication_tables t JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON "
+         "relnamespace = n.oid AND relname = tablename WHERE t.pubname = " +
+         quote_text(publication);
 }
 
 /// Before PostgreSQL 18 the list of published columns has the generated ones, but the log does not.
-std::string columns_query(const std::string& number, const std::string& publication) {
+std::string columns_query(const std::string& number, const std::string& published) {
   return "SELECT 'column', attnum, attname, format_type(atttypid, atttypmod), atttypid, atttypmod, xmin, "
-         "(attgenerated = '' OR current_setting('server_version_num')::int >= 180000) AND coalesce((SELECT to_jsonb(t) -> 'attnames' FROM" +
-         published_table(number, publication) +
-         ") ? attname::text, true), atthasdef OR atthasmissing OR attidentity <> '' FROM pg_attribute WHERE attrelid = " + number +
-         " AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
+         "(attgenerated = '' OR current_setting('server_version_num')::int >= 180000) AND coalesce((" +
+         published +
+         " -> 'attnames') ? attname::text, true), atthasdef OR atthasmissing OR attidentity <> '' FROM pg_attribute WHERE attrelid = " +
+         number + " AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
 }
 
 /// Also for an array of an enum, and for a domain over one.
@@ -83,11 +83,12 @@ std::string leaves_query(const std::string& number) {
           ORDER BY c.oid)";
 }
 
-std::string publication_query(const std::string& number, const std::string& publication) {
-  return "SELECT 'publication', concat_ws(' ', p.oid, p.xmin, (SELECT oid FROM pg_publication_rel WHERE prpubid = p.oid AND "
-         "prrelid = c.oid)), concat_ws(', ', CASE WHEN NOT pubinsert THEN 'inserts' END, CASE WHEN NOT pubupdate THEN 'updates' END, "
-         "CASE WHEN NOT pubdelete THEN 'deletes' END), pubtruncate, to_jsonb(t) ->> 'rowfilter' FROM" +
-         published_table(number, publication) + " JOIN pg_publication p ON p.pubname = t.pubname";
+std::string publication_query(const std::string& number, const std::string& published) {
+  return "SELECT 'publication', concat_ws(' ', p.oid, p.xmin, (SELECT oid FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = " +
+         number +
+         ")), concat_ws(', ', CASE WHEN NOT pubinsert THEN 'inserts' END, CASE WHEN NOT pubupdate THEN 'updates' END, "
+         "CASE WHEN NOT pubdelete THEN 'deletes' END), pubtruncate, t ->> 'rowfilter' FROM (SELECT " +
+         published + " AS t) published JOIN pg_publication p ON p.pubname = t ->> 'pubname'";
 }
 
 /// Takes the columns of a row from left to right.
@@ -125,11 +126,18 @@ const LeafShape* TableShape::leaf(std::uint32_t leaf_number) const {
   return found == leaves.end() || found->number != leaf_number ? nullptr : &*found;
 }
 
-TableShape read_table_shape(Connection& server, std::uint32_t table, const std::string& publication) {
+PublishedTables read_published_tables(Connection& server, const std::string& publication, const std::string& condition) {
+  PublishedTables tables;
+  for (const Tuple& row : server.run(published_tables_query(publication) + " AND " + condition))
+    tables[static_cast<std::uint32_t>(std::stoul(row.at(0).value_or("0")))] = row.at(1).value_or("");
+  return tables;
+}
+
+TableShape read_table_shape(Connection& server, std::uint32_t table, const PublishedTables& published) {
   const std::string number = std::to_string(table);
-  const std::vector<std::string> queries{
-      table_query(number),  columns_query(number, publication),     labels_query(number),    key_query(number),
-      leaves_query(number), publication_query(number, publication), type_parts_query(number)};
+  const std::string entry = (published.contains(table) ? quote_text(published.at(table)) : "NULL") + "::jsonb";
+  const std::vector<std::string> queries{table_query(number),  columns_query(number, entry),     labels_query(number),    key_query(number),
+                                         leaves_query(number), publication_query(number, entry), type_parts_query(number)};
   TableShape shape;
   for (const Tuple& tuple : server.run(joined(queries, "; "))) {
     CatalogRow row(tuple);
@@ -165,7 +173,8 @@ TableShape read_table_shape(Connection& server, std::uint32_t table, const std::
 std::optional<TableShape> read_table_shape(Connection& server, const std::string& table, const std::string& publication) {
   const auto number = server.value("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid");
   if (!number) return std::nullopt;
-  TableShape shape = read_table_shape(server, static_cast<std::uint32_t>(std::stoul(*number)), publication);
+  const PublishedTables published = read_published_tables(server, publication, "c.oid = " + *number);
+  TableShape shape = read_table_shape(server, static_cast<std::uint32_t>(std::stoul(*number)), published);
   if (shape.number == 0) throw Failure(server.title() + ": '" + table + "' was created while the job looked for it");
   return shape;
 }

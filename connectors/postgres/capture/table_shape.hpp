@@ -2,6 +2,8 @@
 // store it, so that it can be compared with a later one (catalog_watch.hpp). Reading it locks no table.
 #pragma once
 
+#include <map>
+
 #include <weir/postgres/log_message.hpp>
 #include <weir/record/codec.hpp>
 
@@ -93,8 +95,13 @@ inline constexpr const char* kUserTables =
     "pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p') AND NOT relispartition AND "
     "NOT starts_with(nspname, 'pg_') AND nspname <> 'information_schema'";
 
+/// What a publication says about each of its tables, by OID.
+using PublishedTables = std::map<std::uint32_t, std::string>;
+
+/// `condition` refers to pg_class as `c`. The server lists the whole publication whatever it is, so call this once for many tables.
+PublishedTables read_published_tables(Connection& server, const std::string& publication, const std::string& condition);
 /// By OID. The shape's number is 0 if there is no such table.
-TableShape read_table_shape(Connection& server, std::uint32_t table, const std::string& publication);
+TableShape read_table_shape(Connection& server, std::uint32_t table, const PublishedTables& published);
 /// Empty when there is no such table. The parts agree with each other within a transaction of repeatable reads.
 std::optional<TableShape> read_table_shape(Connection& server, const std::string& table, const std::string& publication);
 

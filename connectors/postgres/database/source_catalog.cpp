@@ -8,17 +8,17 @@ namespace weir::postgres {
 namespace {
 
 /// OID, schema, name, version, database, server, ownership and row-level security. A catalog row gets a new xmin whenever it is updated.
-/// The schema repack has the temporary tables of pg_repack.
-std::string listing_query(const std::string& publication) {
+/// It avoids pg_publication_tables, which takes time for every published table. The schema repack has the temporary tables of pg_repack.
+std::string listing_query(bool publishes_schemas) {
+  const std::string published_schemas = publishes_schemas ? "(SELECT sum(oid::bigint) FROM pg_publication_namespace)" : "0";
   return R"(SELECT c.oid, nspname, relname, concat_ws(' ', c.xmin, n.xmin, has_table_privilege(c.oid, 'SELECT'),
       (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = c.oid),
       (SELECT sum(xmin::text::bigint) FROM pg_index WHERE indrelid = c.oid),
       (SELECT sum(oid::bigint) FROM pg_publication_rel WHERE prrelid = c.oid),
       (SELECT sum(xmin::text::bigint) FROM pg_publication), (SELECT sum(xmin::text::bigint) FROM pg_enum),
       (SELECT sum(a.xmin::text::bigint) FROM pg_class t JOIN pg_attribute a ON attrelid = t.oid WHERE relkind = 'c'),
-      row_security_active(c.oid),
-      (nspname, relname) IN (SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = )" +
-         quote_text(publication) + ")), current_database(), (" + databases::server_identity_query(databases::Product::Postgres) +
+      row_security_active(c.oid), )" +
+         published_schemas + "), current_database(), (" + databases::server_identity_query(databases::Product::Postgres) +
          "), pg_has_role(relowner, 'USAGE'), row_security_active(c.oid) FROM " + kUserTables + " AND nspname <> 'repack'";
 }
 
@@ -86,9 +86,9 @@ const databases::ColumnType& SourceCatalog::type_of(Connection& server, std::uin
   return types_.at(logged_type);
 }
 
-SourceTablePtr SourceCatalog::read_table(Connection& server, std::uint32_t number, const Tuple& listed) {
+SourceTablePtr SourceCatalog::read_table(Connection& server, std::uint32_t number, const Tuple& listed, const PublishedTables& published) {
   const auto text = [&](std::size_t column) { return listed.at(column).value_or(""); };
-  SourceTable table{.shape = read_table_shape(server, number, publication_),
+  SourceTable table{.shape = read_table_shape(server, number, published),
                     .definition = {.server = text(5), .database = text(4), .schema = text(1), .name = text(2)},
                     .version = text(3),
                     .is_owned = text(6) == "t"};
@@ -108,13 +108,17 @@ SourceTablePtr SourceCatalog::read_table(Connection& server, std::uint32_t numbe
 
 SourceTables SourceCatalog::read_in_snapshot(Connection& server, const std::string& condition) {
   SourceTables tables;
-  for (const Tuple& listed : server.run(listing_query(publication_) + " AND " + condition)) {
+  std::optional<PublishedTables> published;
+  if (!publishes_schemas_) publishes_schemas_ = server.value("SELECT to_regclass('pg_catalog.pg_publication_namespace')").has_value();
+  for (const Tuple& listed : server.run(listing_query(*publishes_schemas_) + " AND " + condition)) {
     if (!databases::is_selected(filter_, listed.at(1).value_or(""), listed.at(2).value_or(""))) continue;
     const auto number = static_cast<std::uint32_t>(std::stoul(listed.at(0).value_or("0")));
     SourceTablePtr& table = known_[number];
     // The version does not cover partitions.
-    if (!table || table->version != listed.at(3) || table->shape.partitioned || !table->is_ready())
-      table = read_table(server, number, listed);
+    if (!table || table->version != listed.at(3) || table->shape.partitioned || !table->is_ready()) {
+      if (!published) published = read_published_tables(server, publication_, condition);
+      table = read_table(server, number, listed, *published);
+    }
     tables.emplace(number, table);
   }
   if (condition == "true") known_ = tables;

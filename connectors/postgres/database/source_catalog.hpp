@@ -39,10 +39,11 @@ class SourceCatalog {
   const databases::ColumnType& type_of(Connection& server, std::uint64_t logged_type);
 
  private:
-  SourceTablePtr read_table(Connection& server, std::uint32_t number, const Tuple& listed);
+  SourceTablePtr read_table(Connection& server, std::uint32_t number, const Tuple& listed, const PublishedTables& published);
 
   const std::string publication_;
   const databases::TableFilter filter_;
+  std::optional<bool> publishes_schemas_;  // as PostgreSQL 15 and later can
   SourceTables known_;
   std::map<std::uint64_t, databases::ColumnType> types_;
 };
