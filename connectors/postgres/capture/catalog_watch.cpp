@@ -146,6 +146,9 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
   if (shape.publication.version.empty()) {
     const std::string lacks = "publication '" + publication + "' lacks table '" + table + "'";
     if (session_.progress()[index].is_bound()) session_.lose(session_.server(), PositionLoss::Expired, lacks);
+    const bool may_publish = session_.options().rights == PublicationRights::CreateAndAlter && !session_.options().is_trial;
+    if (session_.progress()[index].begun() && may_publish)
+      throw Failure(session_.title_of(index) + " was replaced while it was being published");
     const bool is_named = !session_.options().publication.empty();
     session_.refuse(lacks + (is_named ? "; " : "; choose " + term::kOtherSlot.text() + " if that is another job's, or ") +
                         "run ALTER PUBLICATION " + quote_name(publication) + " ADD TABLE " + quote_table(table) +
