@@ -13,6 +13,7 @@ namespace weir::shell {
 namespace {
 
 constexpr Duration kCheckSubscriberEvery{200};
+constexpr int kChecksPerRepeatedProgress = 10;  // an idle job takes no checkpoints, but a FETCH must return
 
 PostgresFailure subscription_failure(const QueryError& error) {
   return error.fault == QueryError::Fault::Gone ? PostgresFailure("72000", error.message) : PostgresFailure(error);
@@ -84,12 +85,15 @@ PostgresRows PostgresBackend::subscribe(const std::string& statement) {
   auto opened = Subscription::open(connection_.runner.views(), std::move(*order));
   if (!opened) throw subscription_failure(opened.error());
   const std::shared_ptr<Subscription> subscription = std::move(*opened);  // owned by the function, which must be copyable
-  auto next_page = [this, subscription]() -> PostgresRows::Page {
+  auto next_page = [this, subscription, last = ChangePage(), silent_checks = 0]() mutable -> PostgresRows::Page {
     connection_.channel.flush();
     check_subscriber();
-    const auto page = subscription->next(kCheckSubscriberEvery);
+    auto page = subscription->next(kCheckSubscriberEvery);
     if (!page) throw subscription_failure(page.error());
     if (!page->notice.empty()) send_warning(connection_.channel, page->notice);
+    silent_checks = page->kind == ChangePage::Kind::Nothing ? silent_checks + 1 : 0;
+    if (silent_checks == 0) last = {.kind = page->kind, .position = page->position};
+    else if (silent_checks % kChecksPerRepeatedProgress == 0 && last.kind == ChangePage::Kind::Progress) *page = last;
     return {std::make_shared<const std::string>(subscription_rows(*page, subscription->fields(), sql::ValueFormat::Packed)),
             page->kind == ChangePage::Kind::Progress};
   };

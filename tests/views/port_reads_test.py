@@ -192,6 +192,8 @@ class PortReads(ThingsTest):
             return copy == wanted
 
         self.wait_until(fetch, "the changes")
+        self.weir("tune", "shops", "checkpoint-interval=1h")
+        self.wait_until(lambda: cursor.run("FETCH ALL c") == cursor.run("FETCH ALL c"), "a repeated progress")
 
     @long_only
     def test_a_checkpoint_stays_pinned_until_the_job_is_changed(self):
