@@ -83,8 +83,6 @@ class Transactions(OneTableTest):
     def test_a_session_that_logs_no_complete_rows_fails_the_job(self):
         self.server.run("""ALTER TABLE t ADD j JSON; UPDATE t SET j = JSON_ARRAY(1, REPEAT('x', 99)); CREATE TABLE other (id INT)""")
         settings = {"binlog_format": "STATEMENT", "binlog_row_image": "MINIMAL"}
-        if not self.server.is_mariadb:
-            settings["binlog_row_value_options"] = "PARTIAL_JSON"
         for number, (name, value) in enumerate(settings.items(), 2):
             job = self.watch("id INT")
             self.expect(job, "", "+I[0]")
@@ -92,6 +90,15 @@ class Transactions(OneTableTest):
             self.expect(job, "INSERT INTO t (id) VALUES (1); DELETE FROM t WHERE id = 1", "+I[1]", "-D[1]")
             self.server.run(f"SET {name} = {value}; UPDATE shop.t SET j = JSON_SET(j, '$[0]', {number})")
             self.expect_failure(job, f"a session has changed table 'shop.t' without {name}")
+
+    def test_a_partial_update_of_json_is_applied_to_the_old_row(self):
+        self.only_on("MySQL")
+        padding = "x" * 99
+        self.server.run(f"ALTER TABLE t ADD j JSON; UPDATE t SET j = JSON_ARRAY(1, '{padding}')")
+        job = self.watch("j STRING")
+        self.expect(job, "", f'+I[[1, "{padding}"]]')
+        update = "SET binlog_row_value_options = PARTIAL_JSON; UPDATE t SET j = JSON_SET(j, '$[0]', 2)"
+        self.expect(job, update, f'-U[[1, "{padding}"]]', f'+U[[2, "{padding}"]]')
 
     def test_tags_and_domains_are_part_of_the_position(self):
         if self.server.version == "8.0":
