@@ -65,6 +65,20 @@ Ancestors CaptureSession::ancestors(const TrackedTable& table) const {
   return found;
 }
 
+std::vector<const TrackedTable*> CaptureSession::descendants(const TableName& name) const {
+  std::vector<const TrackedTable*> found;
+  for (const auto& [key, table] : state.tables) {
+    if (ancestors(table).contains(name)) found.push_back(&table);
+  }
+  return found;
+}
+
+void CaptureSession::suspect_descendants(const TableName& name, databases::Suspicion suspicion) const {
+  for (const TrackedTable* table : descendants(name)) {
+    if (!table->scans.empty()) capture.mailbox->suspect(databases::table_id({}, table->name.table), suspicion);
+  }
+}
+
 /// The capture tracks the DDL only of the databases that it reads.
 bool CaptureSession::can_follow(const TableName& child, const ForeignKey& key) const {
   return key.cascades() && key.parent.database == child.database && !server.logs_cascades();

@@ -53,6 +53,10 @@ class CaptureSession {
   TrackedTable& edit(const TableName& name);
   void forget(const TableName& name);
   Ancestors ancestors(const TrackedTable& table) const;
+  /// The tracked tables that have this one among their ancestors.
+  std::vector<const TrackedTable*> descendants(const TableName& name) const;
+  /// Asks a mirror to verify the descendants of a table whose cascades it has missed.
+  void suspect_descendants(const TableName& name, databases::Suspicion suspicion) const;
   /// Whether a foreign key has unlogged cascades that the task could apply to kept rows.
   bool can_follow(const TableName& child, const ForeignKey& key) const;
   /// The tables that the scan of parents selects.

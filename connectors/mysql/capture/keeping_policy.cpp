@@ -177,10 +177,9 @@ void KeepingPolicy::restart_copy(TrackedTable& table, const Scan& scan) {
   ++session_.version;
   restart(table.name, scan);
   if (!scan.reads_parents()) return;
-  for (const auto& [text, other] : session_.state.tables) {
-    if (!session_.ancestors(other).contains(table.name)) continue;
-    for (const auto& [name, progress] : other.scans) {
-      if (progress.keeps_rows) restart(other.name, session_.scan(name));
+  for (const TrackedTable* other : session_.descendants(table.name)) {
+    for (const auto& [name, progress] : other->scans) {
+      if (progress.keeps_rows) restart(other->name, session_.scan(name));
     }
   }
 }
@@ -202,10 +201,9 @@ void KeepingPolicy::on_missed_changes(TrackedTable& table) {
   const auto parent = table.scans.find(kParentScan);
   if (parent == table.scans.end()) return;
   if (parent->second.keeps_rows) stop_keeping(table, session_.scan(kParentScan), "has changes that cannot be read");
-  for (const auto& [text, other] : session_.state.tables) {
-    if (!session_.ancestors(other).contains(table.name)) continue;
-    for (const auto& [name, progress] : other.scans) {
-      if (name != kParentScan && progress.has_rows()) on_missed_cascade(other.name, name, table.name);
+  for (const TrackedTable* other : session_.descendants(table.name)) {
+    for (const auto& [name, progress] : other->scans) {
+      if (name != kParentScan && progress.has_rows()) on_missed_cascade(other->name, name, table.name);
     }
   }
 }

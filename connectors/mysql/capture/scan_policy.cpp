@@ -283,14 +283,6 @@ void ScanPolicy::on_rewrite(TrackedTable& table) {
   }
 }
 
-/// The mirror has missed the cascades of a table while it was suspended.
-void ScanPolicy::suspect_descendants(const TableName& name) {
-  for (const auto& [key, other] : session_.state.tables) {
-    if (!other.scans.empty() && session_.ancestors(other).contains(name))
-      session_.capture.mailbox->suspect(databases::table_id({}, other.name.table), databases::Suspicion::AnyRow);
-  }
-}
-
 void ScanPolicy::suspend(TrackedTable& table, ScanProgress progress) {
   const Scan& scan = session_.options.scans.front();
   ScanProgress& present = table.scans[scan.name];
@@ -298,7 +290,7 @@ void ScanPolicy::suspend(TrackedTable& table, ScanProgress progress) {
   const bool resumes = present.is_suspended() && !progress.is_suspended();
   present = std::move(progress);
   ++session_.version;
-  if (resumes) suspect_descendants(table.name);
+  if (resumes) session_.suspect_descendants(table.name, databases::Suspicion::AnyRow);  // it missed cascades meanwhile
   if (table.is_known) on_schema(table);
   for (const auto& [key, other] : session_.state.tables) {
     if (other.is_known && std::ranges::count(other.schema.foreign_keys, table.name, &ForeignKey::parent) > 0) warn_of_limits(other, scan);

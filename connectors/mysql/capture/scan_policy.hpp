@@ -42,7 +42,6 @@ class ScanPolicy {
   bool leave_name(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event);
   bool has_shadow_copy(const TableName& name) const;
   void drop_unkept(const TableName& name, const Scan& scan, ScanProgress& progress);
-  void suspect_descendants(const TableName& name);
   void copy_mirror_again(TrackedTable& table);
   void report_unlogged(const std::string& text);
   void report_deleted_rows(const TableName& name, const Scan& scan, ScanProgress& progress, const std::string& event);

@@ -223,12 +223,8 @@ void TableCopier::finish() {
               .kept_definition = std::move(progress.kept_definition)};
   if (shape.scan->is_mirror) session_.emit(*shape.scan, shape.name, DatabaseAction::CopyEnd);
   // The cascades that have passed through the table meanwhile have missed the children of its uncopied rows.
-  if (session_.state.position.has_copied && !copy_->ancestors.empty()) {
-    for (const auto& [key, other] : session_.state.tables) {
-      if (!other.scans.empty() && session_.ancestors(other).contains(shape.name))
-        session_.capture.mailbox->suspect(databases::table_id({}, other.name.table), databases::Suspicion::Orphans);
-    }
-  }
+  if (session_.state.position.has_copied && !copy_->ancestors.empty())
+    session_.suspect_descendants(shape.name, databases::Suspicion::Orphans);
   ++session_.version;
   session_.flush();
 }
