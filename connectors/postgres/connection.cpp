@@ -65,6 +65,12 @@ bool may_pass(std::string_view state) {
   return std::ranges::any_of(kPassing, [&](const char* begin) { return state.starts_with(begin); });
 }
 
+/// The server's catalog functions do not keep to the snapshot of a query, and report an object that was dropped meanwhile as an internal
+/// error. Such errors share one SQLSTATE, but their messages are never translated.
+bool is_dropped_during_lookup(std::string_view state, std::string_view message) {
+  return state == "XX000" && (message.starts_with("cache lookup failed") || message.starts_with("could not open relation with OID"));
+}
+
 std::string or_empty(const char* text) { return text == nullptr ? "" : text; }
 
 Tuple tuple_of(const PGresult* result, int row) {
@@ -313,11 +319,13 @@ std::optional<std::string> Connection::receive(Duration patience) {
 void Connection::fail(const pg_result& result) const {
   const char* state = PQresultErrorField(&result, PG_DIAG_SQLSTATE);
   if (state == nullptr) fail_unreachable();
-  std::string text = title_ + ": " + or_empty(PQresultErrorField(&result, PG_DIAG_MESSAGE_PRIMARY));
+  const std::string message = or_empty(PQresultErrorField(&result, PG_DIAG_MESSAGE_PRIMARY));
+  std::string text = title_ + ": " + message;
   if (const char* detail = PQresultErrorField(&result, PG_DIAG_MESSAGE_DETAIL)) text.append(": ").append(detail);
   std::ranges::replace(text, '\n', ' ');
   // The next try would need as much room. The SQLSTATE is also that of a server without a free slot.
   if (may_pass(state) && text.find("temp_file_limit") == std::string::npos) throw Failure(text);
+  if (is_dropped_during_lookup(state, message)) throw Failure(text);
   const auto field = [&](int code) { return or_empty(PQresultErrorField(&result, code)); };
   throw ServerRefusal(text, {state, field(PG_DIAG_CONTEXT), field(PG_DIAG_SOURCE_FUNCTION), field(PG_DIAG_SCHEMA_NAME),
                              field(PG_DIAG_TABLE_NAME), field(PG_DIAG_COLUMN_NAME), field(PG_DIAG_CONSTRAINT_NAME)});

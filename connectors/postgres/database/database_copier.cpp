@@ -221,8 +221,7 @@ bool DatabaseCopier::copy_table(const SourceTable& table, const LateChanges& lat
 
 bool is_concurrent_ddl(const ServerRefusal& refusal) {
   const std::string& state = refusal.report().state;
-  const bool is_lookup = state == "XX000" && std::string_view(refusal.what()).find("cache lookup failed") != std::string_view::npos;
-  return state == "42P01" || state == "42703" || state == "3F000" || is_lookup;
+  return state == "42P01" || state == "42703" || state == "3F000";
 }
 
 }  // namespace weir::postgres

@@ -186,6 +186,17 @@ TEST_CASE("partitions that are created, attached empty or compacted are no loss"
   CHECK(trial.metric("unlogged_changes") == 1);
 }
 
+TEST_CASE("an empty partition that is dropped while the job inspects it does not fail the job") {
+  create_partitioned("inspected");
+  CaptureTrial trial(changes_of("inspected"));
+  read_first_row(trial, "inspected");
+  trial.stop();
+  add_partition("inspected", "inspected_next", 10);
+  resume_during(trial, "DROP TABLE inspected_next");
+  database().ask("INSERT INTO inspected VALUES (2, 'b', 20)");
+  CHECK(trial.read(1) == Lines{"none > {2, b, 20}"});
+}
+
 TEST_CASE("rows that an older transaction writes to a partition that was attached empty are no loss") {
   create_partitioned("hot");
   CaptureTrial trial(changes_of("hot"));

@@ -142,6 +142,17 @@ inline bool is_streaming(const std::string& slot, const Database& server = datab
               .empty();
 }
 
+/// Resumes the task while another session runs the statements, and commits them once the task waits for one of their locks.
+inline void resume_during(CaptureTrial& trial, const std::string& sql) {
+  const std::unique_ptr<PGconn, decltype(&PQfinish)> other(
+      PQconnectdb((database().connection() + " password=" + Database::kPassword).c_str()), PQfinish);
+  PQclear(PQexec(other.get(), ("BEGIN; " + sql).c_str()));
+  REQUIRE(PQtransactionStatus(other.get()) == PQTRANS_INTRANS);
+  trial.resume();
+  trial.run_until([] { return !database().ask("SELECT FROM pg_locks WHERE NOT granted").empty(); });
+  PQclear(PQexec(other.get(), "COMMIT"));
+}
+
 inline void await_release(const std::string& slot, const Database& server = database()) {
   while (!server.ask("SELECT FROM pg_replication_slots WHERE active AND slot_name = '" + slot + "'").empty()) std::this_thread::yield();
 }

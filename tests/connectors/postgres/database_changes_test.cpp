@@ -65,12 +65,16 @@ class SchemaTrial : public CaptureTrial {
 
   /// Runs the statements while the task is down.
   void restart_around(const std::string& sql) {
+    stop_and_run(sql);
+    resume();
+  }
+
+  void stop_and_run(const std::string& sql) {
     stored = task->snapshot();
     apply(take_until_barrier<DatabaseChange>(*task));
     task.reset();
     run(sql);
     await_release(schema_);
-    resume();
   }
 
   void await_equal() {
@@ -177,6 +181,15 @@ TEST_CASE("a database stream follows migrations, also while it is down, and copi
       CHECK(trial.copies == copies);
     }
   }
+}
+
+TEST_CASE("a database stream continues if a partition is dropped while it inspects that partition") {
+  SchemaTrial trial("dropping", kMigratedTables);
+  trial.await_equal();
+  trial.stop_and_run("CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2); INSERT INTO p VALUES (2)");
+  resume_during(trial, "DROP TABLE dropping.p2");
+  trial.run("INSERT INTO heap VALUES (7)");
+  trial.await_equal();
 }
 
 TEST_CASE("a database stream resumes its copies between changes of keys, columns and rows with large values") {
