@@ -48,10 +48,14 @@ void RefusedRows::add(RefusedRow row) {
   collected_.push_back(std::move(row));
 }
 
-void RefusedRows::flush() {
+void RefusedRows::flush(const std::function<void(const RefusedRow&)>& take) {
   skipped_.tell_if_due();
   std::unique_ptr<Batch<RefusedRow>> batch;
   for (RefusedRow& row : std::exchange(collected_, {})) {
+    if (take) {
+      take(row);
+      continue;
+    }
     if (!batch) batch = std::make_unique<Batch<RefusedRow>>();
     batch->push(std::move(row), EventTime::min());
     if (batch->size() >= context_.batch_records()) context_.emit(BadRowHandler::kPort, std::exchange(batch, nullptr));

@@ -49,8 +49,8 @@ class RefusedRows {
 
   /// Emits nothing, so it may be called at a snapshot, and when the task has finished.
   void add(RefusedRow row);
-  /// Emits what was collected, and warns if it is time to.
-  void flush();
+  /// Emits what was collected, or passes it to `take` if that is set, and warns if it is time to.
+  void flush(const std::function<void(const RefusedRow&)>& take = {});
   /// The refused rows that are not yet emitted.
   const std::vector<RefusedRow>& collected() const { return collected_; }
 

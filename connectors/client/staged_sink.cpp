@@ -253,13 +253,18 @@ void StagedSink::open(OperatorContext& context) {
 }
 
 void StagedSink::add(const void* record, EventTime time) {
+  std::optional<RefusedRow> refused = try_add(record, time);
+  if (!refused) return;
+  if (options_.errors.rows == BadRows::Fail) fail_for(*refused);
+  opened_->refused.add(*std::move(refused));
+}
+
+std::optional<RefusedRow> StagedSink::try_add(const void* record, EventTime time) {
   const std::size_t before = rows_.size();
-  if (std::optional<RefusedRow> refused = stage(record, time)) {
-    rows_.resize(before);
-    if (options_.errors.rows == BadRows::Fail) fail_for(*refused);
-    opened_->refused.add(*std::move(refused));
-  }
+  std::optional<RefusedRow> refused = stage(record, time);
+  if (refused) rows_.resize(before);
   if (rows_.size() >= std::min(kPieceBytes, options_.parcel_bytes)) cut_piece();
+  return refused;
 }
 
 /// Appends the record to the rows, or some of it if it is refused.
@@ -306,7 +311,7 @@ void StagedSink::hand_over_pieces(CheckpointId checkpoint) {
 void StagedSink::end_batch() {
   context_->wake_at(context_->now() + kLookEvery);
   hear_refusals();
-  opened_->refused.flush();
+  opened_->refused.flush(options_.take_refusal);
   if (!context_->checkpointed()) return hand_over(0);
   if (options_.publishing == Publishing::AtOnce) return hand_over(newest_ + 1);
   if (opened_->whole) hand_over_pieces(Outbox::kHeld);
@@ -343,7 +348,7 @@ bool StagedSink::accepts() const {
 
 void StagedSink::on_processing_time(ProcessingTime now) {
   hear_refusals();
-  opened_->refused.flush();
+  opened_->refused.flush(options_.take_refusal);
   const Outbox::Status status = opened_->outbox.status();
   opened_->backlog.show(status);
   if (finished_) ask_for_checkpoint();

@@ -57,6 +57,8 @@ struct StagingOptions {
   Publishing publishing = Publishing::AfterCheckpoint;
   CheckTarget check_start = {};
   SinkCommits commits = SinkCommits::Prompt;  // Batched for a target in which frequent commits leave small files
+  /// With BadRows::Collect, it takes the place of the stream. It is called on the task's thread, and may add records.
+  std::function<void(const RefusedRow&)> take_refusal = {};
 };
 
 /// A StagedWriter without its record type. Lives in the task's thread.
@@ -70,6 +72,8 @@ class StagedSink {
   void check_start(const StartCheck& check) const;
   void open(OperatorContext& context);
   void add(const void* record, EventTime time = EventTime::min());
+  /// Returns why the record is refused, whatever StagingOptions::errors says.
+  std::optional<RefusedRow> try_add(const void* record, EventTime time = EventTime::min());
   void end_batch();
   bool accepts() const;
   void on_processing_time(ProcessingTime now);

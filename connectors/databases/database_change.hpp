@@ -24,7 +24,8 @@ enum class DatabaseAction : std::uint8_t {
   Define,     // `after` is the definition of the rows that follow; it may repeat the previous one
   Rename,     // `table` is the old ID, and `after` is the definition with the new name
   Drop,       // also when the table is renamed to a name that the source does not select
-  Truncate,   // all rows were deleted; if `after` is kSomeRows, only unknown ones were, and a copy follows
+  Truncate,   // all rows were deleted; if `after` is kSomeRows, only unknown ones were, and a copy follows, unless `before`
+              // has their packed PartitionRows; see MirrorSourceOptions::deletes_partitions
   CopyBegin,  // the changes up to CopyEnd replace all rows of the table
   CopyEnd,
   // The rest occur only if the source has MirrorSourceOptions, or gets a command of `weir mirror`.

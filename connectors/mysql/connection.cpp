@@ -18,6 +18,7 @@
 #include <sys/socket.h>
 
 #include <weir/base/ignored_signal.hpp>
+#include <weir/connectors/lock_timeout.hpp>
 #include <weir/connectors/value_texts.hpp>
 #include <weir/mysql/tls.hpp>
 
@@ -39,7 +40,7 @@ constexpr auto kTransientErrors = std::to_array<unsigned>({
     1037, 1040, 1041, 1135, 1203, 1226, 1637,        // no memory, or too many connections or transactions
     1047, 1053, 1317, 1927, 3169, 4031,              // starting, shutting down, killed, or idle for too long (MySQL)
     1152, 1154, 1156, 1158, 1159, 1160, 1161, 1184,  // network errors
-    1020, 1205, 1412, 3058, 3100, 3101, 3572,        // conflicts with other transactions
+    1020, 1412, 3058, 3100, 3101, 3572,              // conflicts with other transactions
     1290, 1792, 1836,                                // read-only
 });
 
@@ -263,6 +264,7 @@ void Connection::fail() {
   std::string text = mysql_error(handle());
   std::ranges::replace(text, '\n', ' ');
   if (code == 0 || code / 1000 == 2 || code / 1000 == 5) fail_unreachable(text);  // the ranges of the client library
+  if (code == ER_LOCK_WAIT_TIMEOUT) throw databases::LockTimeout(title_ + ": " + text);
   if (code == ER_LOCK_DEADLOCK) throw Deadlock(title_ + ": " + text);
   if (std::ranges::find(kTransientErrors, code) != kTransientErrors.end()) throw Failure(title_ + ": " + text);
   throw ServerError(title_ + ": " + text, code, mysql_sqlstate(handle()));

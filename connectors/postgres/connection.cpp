@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 #include <weir/base/login_rejected.hpp>
+#include <weir/connectors/lock_timeout.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -59,9 +60,9 @@ void require_usable(const std::string& connection) {
   }
 }
 
-/// By SQLSTATE: connection, deadlock, resources, shutdown, disk; read-only, idle for too long, in use, locked.
+/// By SQLSTATE: connection, deadlock, resources, shutdown, disk; read-only, idle for too long, in use.
 bool may_pass(std::string_view state) {
-  constexpr std::array kPassing{"08", "40", "53", "57", "58", "25006", "25P03", "55006", "55P03"};
+  constexpr std::array kPassing{"08", "40", "53", "57", "58", "25006", "25P03", "55006"};
   return std::ranges::any_of(kPassing, [&](const char* begin) { return state.starts_with(begin); });
 }
 
@@ -323,6 +324,7 @@ void Connection::fail(const pg_result& result) const {
   std::string text = title_ + ": " + message;
   if (const char* detail = PQresultErrorField(&result, PG_DIAG_MESSAGE_DETAIL)) text.append(": ").append(detail);
   std::ranges::replace(text, '\n', ' ');
+  if (state == std::string_view("55P03")) throw databases::LockTimeout(text);
   // The next try would need as much room. The SQLSTATE is also that of a server without a free slot.
   if (may_pass(state) && text.find("temp_file_limit") == std::string::npos) throw Failure(text);
   if (is_dropped_during_lookup(state, message)) throw Failure(text);

@@ -2,7 +2,7 @@
 //
 // Calls throw Failure where another try may work (the server is away, full, read-only or locked) and PermanentFailure where the server has
 // understood and refused. Messages are one line with the server's address. After either, the connection is of no more use, unless
-// it was a ServerRefusal and go_on() is called.
+// it was a ServerRefusal or a LockTimeout, and go_on() is called.
 #pragma once
 
 #include <array>

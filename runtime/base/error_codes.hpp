@@ -26,5 +26,7 @@ inline constexpr ErrorCode kStringAddition{"string_addition"};     // + between 
 inline constexpr ErrorCode kStalePlan{"stale_plan"};               // the columns of a prepared statement have changed
 inline constexpr ErrorCode kAccessDenied{"access_denied"};         // by a connector's server
 inline constexpr ErrorCode kFieldMismatch{"field_mismatch"};       // a record does not fit a schema; subject: the path of the field
+/// Of a source that reads several SQL tables. subject: the table; path: its column, if only that is at fault
+inline constexpr ErrorCode kSourceTableFault{"source_table_fault"};
 
 }  // namespace weir::error_codes

@@ -28,7 +28,7 @@ struct ErrorDetails {
   std::string code = {};  // the name of an ErrorCode
   std::string sqlstate = {};
   std::string operator_name = {};
-  std::string path = {};     // of a file or directory
+  std::string path = {};     // of a file or directory, or within the subject
   std::string subject = {};  // the view, node, option or other object that the code refers to
   std::string hint = {};     // advice in addition to the message
   std::vector<ErrorTerm> terms = {};

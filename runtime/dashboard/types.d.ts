@@ -73,7 +73,7 @@ declare namespace Api {
   interface Verification {
     status: string; ended_ms?: number; tables: number; compared_tables: number; compared_rows: number; findings: VerifiedTable[];
   }
-  interface Mirror { name: string; tables: MirrorTable[]; has_database_target: boolean; verification?: Verification }
+  interface Mirror { name: string; tables: MirrorTable[]; can_verify: boolean; verification?: Verification }
   interface CheckpointList {
     checkpoints: Checkpoint[]; recent?: CheckpointRun[]; interval_ms?: number;
     in_progress?: { id: number; since_ms: number; tasks: number; tasks_stored: number; waits_for?: string };

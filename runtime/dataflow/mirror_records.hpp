@@ -24,7 +24,7 @@ struct MirrorTableInfo {
   std::string name;  // in the source
   std::string state = table_state::kFollowing;
   std::optional<std::string> reason = {};           // why it is held, or why it differs from its source
-  std::optional<std::uint64_t> backlog_bytes = {};  // of the changes that wait in the target
+  std::optional<std::uint64_t> backlog_bytes = {};  // of the changes that are set aside; absent if a held table needs a new copy
   std::optional<std::uint64_t> dead_letters = {};
 };
 WEIR_LAZY_RECORD(MirrorTableInfo, name, state, reason, backlog_bytes, dead_letters);
@@ -57,10 +57,10 @@ WEIR_LAZY_RECORD(VerificationInfo, token, status, repair, started_ms, ended_ms, 
 struct MirrorInfo {
   std::string name;
   std::vector<MirrorTableInfo> tables = {};
-  bool has_database_target = false;                   // so that its tables can be paused and verified
+  bool can_verify = false;
   std::optional<VerificationInfo> verification = {};  // the latest
 };
-WEIR_LAZY_RECORD(MirrorInfo, name, tables, has_database_target, verification);
+WEIR_LAZY_RECORD(MirrorInfo, name, tables, can_verify, verification);
 
 struct MirrorList {
   std::vector<MirrorInfo> mirrors = {};

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 
 from disks import Disk, build_shim
-from harness import WEIR, WeirTest, is_sanitized
+from harness import WEIR, WeirTest, with_shifted_clock
 from network import Network, address_of, enter_namespaces
 from servers import PASSWORD
 
@@ -24,16 +24,6 @@ WORKER_PORTS = "32768-60999"  # workers listen on ports that the kernel chooses
 def main():
     enter_namespaces()
     unittest.main()
-
-
-def with_shifted_clock(environment, **settings):
-    """Adds libfaketime, for the wall clock only."""
-    if is_sanitized():  # the sanitizers' allocators read the clock while libfaketime initializes
-        return environment
-    preload = f"{environment.get('LD_PRELOAD', '')} {next(Path('/usr/lib').glob('*/faketime/libfaketimeMT.so.1'))}"
-    settings.update(DONT_FAKE_MONOTONIC=1, FORCE_MONOTONIC_FIX=0, DISABLE_SHM=1)
-    variables = {f"FAKETIME_{name}": str(value) for name, value in settings.items()}
-    return {**environment, **variables, "NO_FAKE_STAT": "1", "LD_PRELOAD": preload}
 
 
 class Host:

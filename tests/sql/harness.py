@@ -19,6 +19,16 @@ def is_sanitized():
     return b"san.so" in subprocess.run(["ldd", WEIR], capture_output=True, check=False).stdout
 
 
+def with_shifted_clock(environment, **settings):
+    """Adds libfaketime, for the wall clock only."""
+    if is_sanitized():  # the sanitizers' allocators read the clock while libfaketime initializes
+        return environment
+    preload = f"{environment.get('LD_PRELOAD', '')} {next(Path('/usr/lib').glob('*/faketime/libfaketimeMT.so.1'))}"
+    settings.update(DONT_FAKE_MONOTONIC=1, FORCE_MONOTONIC_FIX=0, DISABLE_SHM=1)
+    variables = {f"FAKETIME_{name}": str(value) for name, value in settings.items()}
+    return {**environment, **variables, "NO_FAKE_STAT": "1", "LD_PRELOAD": preload}
+
+
 def worker_memory(size):
     """The options that limit the memory of a job. A sanitizer's shadow memory exceeds any limit, so it gets none."""
     return [] if is_sanitized() else ["--worker-memory", size]

@@ -87,9 +87,7 @@ Result<void> MirrorControl::execute(const api::MirrorCommand& command, const std
   const bool is_verification = action == "verify" || action == "cancel-verify";
   if (!is_verification && action != "copy" && action != "pause" && action != "resume" && action != "skip")
     return Error{"the action must be copy, pause, resume, skip, verify or cancel-verify, not '" + action + "'"};
-  if (!verifier_ && (is_verification || action == "pause"))
-    return Error{"only a mirror into a PostgreSQL, MySQL or MariaDB database can " +
-                 std::string(is_verification ? "be verified" : "pause a table")};
+  if (!verifier_ && is_verification) return Error{"only a mirror into a database or an Iceberg catalog can be verified"};
   if (action == "verify") return verify(command, tables.empty() ? all : tables);
   if (is_verification) {
     verifier_->cancel();

@@ -4,6 +4,8 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/partition_rows.hpp>
+#include <weir/connectors/table_difference.hpp>
 #include <weir/encoding/ascii.hpp>
 
 namespace weir::databases {
@@ -11,9 +13,41 @@ namespace {
 
 constexpr std::size_t kSendBytes = 256 << 10;
 
+/// Empty unless the event truncates a partition.
+std::string where_truncated(const TargetDialect& dialect, const TargetTable& table, const SchemaEvent& event) {
+  if (event.partition.empty()) return {};
+  const PartitionRows rows = PartitionRows::unpacked(event.partition);
+  const TargetColumn column =
+      dialect.column_of(table.definition, find_column(table.definition, event.table.definition.columns.at(rows.column)).value());
+  return " WHERE " + rows.condition(column.name, [&](const std::string& text) {
+    std::string literal;
+    if (!append_value(literal, dialect, column, text))
+      throw Rejection("the target cannot store " + text + ", the bound of a dropped partition");
+    return literal;
+  });
+}
+
 }  // namespace
 
+ChangeApplier::ChangeApplier(const MirrorTarget& target, Sending sending) : target_(target), sending_(sending) {
+  for (const auto& [id, table] : target.catalog.tables) {
+    if (!table.source.definition.cascades.empty()) with_cascades_.insert(id);
+  }
+}
+
+void ChangeApplier::write(SchemaVersion table, const auto& step) try {
+  step();
+  if (unsent_.size() >= kSendBytes || sending_ == Sending::ByTable) send();
+} catch (const LockTimeout& timeout) {
+  if (sending_ == Sending::ByTable) throw TableFault(table, timeout);
+  throw;
+}
+
 void ChangeApplier::apply(SchemaVersion table, const RowChange& change) {
+  write(table, [&] { add(table, change); });
+}
+
+void ChangeApplier::add(SchemaVersion table, const RowChange& change) {
   auto& [statements, is_dropped, references] = open(table);
   if (!is_dropped) statements.add(change);
   if (!references.empty() && !change.before.empty() && !change.skips_cascades) {
@@ -21,7 +55,6 @@ void ChangeApplier::apply(SchemaVersion table, const RowChange& change) {
     const Literals after = change.after.empty() ? Literals() : statements.literals_of(change.after);
     for (const Reference& reference : references) cascade(reference, before, change.after.empty() ? nullptr : &after);
   }
-  if (unsent_.size() >= kSendBytes) send();
 }
 
 void ChangeApplier::apply(const SchemaEvent& event) {
@@ -42,6 +75,7 @@ void ChangeApplier::apply(const SchemaEvent& event) {
   if (tables.empty()) fail_for_lost_table(target_.database);
   TargetTable& table = *tables.front();
   table.source = event.table;
+  if (!event.table.definition.cascades.empty()) with_cascades_.insert(table.id);
   table.has_ended = event.action == DatabaseAction::Drop;
   if (event.action == DatabaseAction::CopyBegin || event.action == DatabaseAction::CopyEnd) table.is_incomplete = event.table.is_copying;
   if (table.status != Dropped) empty(table, event);
@@ -50,12 +84,13 @@ void ChangeApplier::apply(const SchemaEvent& event) {
 /// TRUNCATE would commit in MySQL, and would show an empty table to older snapshots in PostgreSQL.
 void ChangeApplier::empty(const TargetTable& table, const SchemaEvent& event) {
   const TargetDialect& dialect = target_.database.dialect();
-  const bool truncates = event.action == DatabaseAction::Truncate && !event.is_partial;
+  const bool truncates = event.truncates_known_rows();
+  const std::string where = where_truncated(dialect, table, event);
   const bool archives = truncates && target_.archives_truncated_rows();
   // While a copy is incomplete, the table that it will replace has these rows.
-  if (archives && !table.is_incomplete) target_.database.run(copy_statement(dialect, table, archive_of(table)));
+  if (archives && !table.is_incomplete) target_.database.run(copy_statement(dialect, table, archive_of(table), where));
   if (event.action == DatabaseAction::CopyBegin || archives || (truncates && !target_.is_lenient()))
-    target_.database.run("DELETE FROM " + dialect.quoted(table.stored_as));
+    target_.database.run("DELETE FROM " + dialect.quoted(table.stored_as) + where);
 }
 
 void ChangeApplier::discard() {
@@ -64,10 +99,7 @@ void ChangeApplier::discard() {
 }
 
 void ChangeApplier::flush() {
-  for (auto& [source, table] : open_) {
-    table.statements.flush();
-    if (unsent_.size() >= kSendBytes) send();
-  }
+  for (auto& entry : open_) write(entry.first, [&] { entry.second.statements.flush(); });
   send();
 }
 
@@ -83,7 +115,8 @@ ChangeApplier::OpenTable& ChangeApplier::open(SchemaVersion source) {
   OpenTable opened{{target_, *tables.front(), unsent_}, tables.front()->status == TargetTable::Status::Dropped};
   const TableDefinition& parent = tables.front()->source.definition;
   const std::string parent_id = parent.id();
-  for (const auto& [id, child] : target_.catalog.tables) {
+  for (const SchemaVersion id : with_cascades_) {
+    const TargetTable& child = target_.catalog.tables.at(id);
     if (child.has_ended || child.source.definition.database != parent.database) continue;
     for (const UnloggedCascade& key : child.source.definition.cascades) {
       if (key.parent == parent_id && target_.catalog.tables_of(child.source.id).front() == &child)

@@ -8,7 +8,12 @@ namespace weir::databases {
 
 class ChangeApplier {
  public:
-  explicit ChangeApplier(const MirrorTarget& target) : target_(target) {}
+  enum class Sending : std::uint8_t {
+    Together,  // the statements of several tables share a round trip
+    ByTable,   // a LockTimeout is thrown as the TableFault of its table
+  };
+
+  ChangeApplier(const MirrorTarget& target, Sending sending);
 
   void apply(SchemaVersion table, const RowChange& change);
   /// Changes the catalog in memory. All earlier rows must be flushed.
@@ -31,6 +36,9 @@ class ChangeApplier {
     std::vector<Reference> references = {};  // to this table
   };
 
+  void add(SchemaVersion table, const RowChange& change);
+  /// Runs a step that adds statements for the table, and sends them if it is time to.
+  void write(SchemaVersion table, const auto& step);
   OpenTable& open(SchemaVersion source);
   /// `after` is null if the parent row was deleted.
   void cascade(const Reference& reference, const Literals& before, const Literals* after);
@@ -39,6 +47,8 @@ class ChangeApplier {
   void send();
 
   const MirrorTarget& target_;
+  const Sending sending_;
+  std::set<SchemaVersion> with_cascades_;  // the IDs of the target tables that have had such keys
   std::string unsent_;
   std::map<SchemaVersion, OpenTable> open_;
 };

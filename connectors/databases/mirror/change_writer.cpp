@@ -8,18 +8,11 @@ namespace weir::databases {
 void ChangeWriter::add(const StagedChange& change) {
   if (!change.event) return run_.push_back({change.table, change.row});
   flush();
-  const DatabaseAction action = change.event->action;
-  const bool removes_rows = action == DatabaseAction::Drop || action == DatabaseAction::CopyBegin || action == DatabaseAction::Suspend ||
-                            (action == DatabaseAction::Truncate && !change.event->is_partial);
-  if (removes_rows && with_letters_.erase(change.table) > 0) {
+  if (change.event->removes_rows() && with_letters_.erase(change.table) > 0) {
     letters_.remove_all(change.table);
     has_touched_letters_ = true;
   }
-  try {
-    applier_.apply(*change.event);
-  } catch (const Rejection& rejection) {
-    throw TableFault(change.table, rejection.what());
-  }
+  attribute_faults(change.table, [&] { applier_.apply(*change.event); });
 }
 
 void ChangeWriter::flush() {

@@ -13,8 +13,8 @@ namespace weir::databases {
 class ChangeWriter {
  public:
   /// `with_letters` are the source tables that have dead letters.
-  ChangeWriter(const MirrorTarget& target, DeadLetters& letters, std::set<SchemaVersion> with_letters)
-      : target_(target), applier_(target), letters_(letters), with_letters_(std::move(with_letters)) {}
+  ChangeWriter(const MirrorTarget& target, DeadLetters& letters, std::set<SchemaVersion> with_letters, ChangeApplier::Sending sending)
+      : target_(target), applier_(target, sending), letters_(letters), with_letters_(std::move(with_letters)) {}
 
   /// Takes a row or an event. A row's bytes must stay valid until flush(). Both functions throw TableFault.
   void add(const StagedChange& change);

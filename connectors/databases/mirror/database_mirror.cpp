@@ -1,22 +1,16 @@
 #include <weir/connectors/database_mirror.hpp>
 
 #include <algorithm>
-#include <chrono>
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/database_keeper.hpp>
 #include <weir/connectors/mirror_transaction.hpp>
 #include <weir/connectors/table_states.hpp>
 
 namespace weir::databases {
 namespace {
-
-/// The writer and the publishers own both.
-struct MirrorLinks {
-  std::shared_ptr<SchemaChangeLog> log;
-  std::shared_ptr<MirrorBoard> board;
-};
 
 class MirrorPublisher final : public Publisher, private DatabaseSession {
  public:
@@ -51,13 +45,15 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
 
   void fail_unless_held(const TableHolds& faults) const {
     constexpr std::size_t kMostErrors = 20;
-    const bool is_first = transaction_->outcome().creates_mirror;
-    if (policy_.table_errors == TableErrors::Hold || (policy_.table_errors == TableErrors::Auto && !is_first)) return;
+    if (policy_.holds_failed_tables(transaction_->outcome().creates_mirror)) return;
     std::vector<std::string> errors;
     for (const auto& [table, fault] : faults) {
       if (fault.cause == TableHold::Cause::Error && errors.size() < kMostErrors) errors.push_back(fault.reason);
     }
     if (!errors.empty()) throw PermanentFailure(joined(errors, "; "));
+    for (const auto& [table, fault] : faults) {
+      if (fault.cause == TableHold::Cause::Lock) throw Failure(fault.reason);
+    }
   }
 
   void report(const MirrorTransaction::Outcome& outcome) {
@@ -81,9 +77,8 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
 
   void report_holds(const TableHolds& before, const TableHolds& after) const {
     using enum TableHold::Cause;
-    const std::string now = std::to_string(std::chrono::system_clock::now().time_since_epoch().count());
     const auto report = [&](SchemaVersion table, const TableHold& hold, const std::string& what) {
-      links_.log->report({"table " + hold.name + what, "table-" + std::to_string(table) + "-" + now});
+      links_.log->report_table(table, hold.name + what);
     };
     for (const auto& [table, hold] : after) {
       const bool is_known = before.contains(table) && before.at(table).cause == hold.cause && before.at(table).reason == hold.reason;
@@ -118,14 +113,14 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
 
 MirrorWriterPtr make_database_mirror(const ConnectTarget& connect, const MirrorPolicy& policy, std::size_t buffer_bytes,
                                      const CheckTarget& check) {
-  const MirrorLinks links{std::make_shared<SchemaChangeLog>(policy.schema_changes), std::make_shared<MirrorBoard>()};
+  const MirrorLinks links(policy.schema_changes);
   const auto publisher = [connect, policy, links](const PublisherContext& context) {
     return std::make_unique<MirrorPublisher>(connect(context), policy, links, context.sink);
   };
   const auto encode = [](std::string& rows, const void* record) { stage_change(rows, *static_cast<const MirroredChange*>(record)); };
   StagingOptions staging{.encode = encode, .connect = publisher, .buffer_bytes = buffer_bytes};
   staging.check_start = check;  // in the initializer, g++ 12 wrongly warns of an uninitialized member
-  return make_mirror_writer(std::move(staging), links.log, {}, links.board);
+  return make_mirror_writer({std::move(staging), links, make_database_keeper});
 }
 
 }  // namespace weir::databases

@@ -7,10 +7,7 @@ namespace weir::databases {
 void HoldPlan::take(const StagedChange& change) {
   using enum TableHold::Cause;
   const DatabaseAction action = change.row.action;
-  if (change.event) {
-    const TableDefinition& table = defined_[change.table] = change.event->table.definition;
-    names_[change.table].emplace(table.database, table.id());
-  }
+  if (change.event) links_.add(change.table, defined_[change.table] = change.event->table.definition);
   if (action == DatabaseAction::Pause) {
     set_hold(change.table, Pause, {});
   } else if (action == DatabaseAction::Resume) {
@@ -63,31 +60,13 @@ const TableDefinition* HoldPlan::definition_of(SchemaVersion table) const {
   return tables.empty() ? nullptr : &tables.front()->source.definition;
 }
 
-HoldPlan::Links HoldPlan::find_links() {
-  std::multimap<SchemaVersion, const TableDefinition*> definitions;
+void HoldPlan::add_stored_links() {
   for (const auto& [id, table] : target_.catalog.tables) {
-    if (table.has_ended) continue;
-    definitions.emplace(table.source.id, &table.source.definition);
-    names_[table.source.id].emplace(table.source.definition.database, table.source.definition.id());
+    if (!table.has_ended) links_.add(table.source.id, table.source.definition);
   }
-  for (const auto& [id, definition] : defined_) definitions.emplace(id, &definition);
   for (const auto& [id, hold] : stored_) {
-    for (const std::string& name : hold.names) names_[id].emplace(hold.database, name);
+    for (const std::string& name : hold.names) links_.add_name(id, hold.database, name);
   }
-  std::multimap<std::pair<std::string, std::string>, SchemaVersion> by_name;
-  for (const auto& [id, names] : names_) {
-    for (const auto& name : names) by_name.emplace(name, id);
-  }
-  Links links;
-  const auto link = [&](SchemaVersion table, const std::pair<std::string, std::string>& name) {
-    for (auto [other, end] = by_name.equal_range(name); other != end; ++other)
-      links.insert({{table, other->second}, {other->second, table}});
-  };
-  for (const auto& [name, id] : by_name) link(id, name);
-  for (const auto& [child, definition] : definitions) {
-    for (const UnloggedCascade& cascade : definition->cascades) link(child, {definition->database, cascade.parent});
-  }
-  return links;
 }
 
 void HoldPlan::follow_links() {
@@ -95,17 +74,16 @@ void HoldPlan::follow_links() {
   for (const auto& [id, hold] : holds_) {
     if (hold.mirror == mirror_) pending.push_back(id);
   }
-  const Links links = pending.empty() ? Links() : find_links();
+  if (!pending.empty()) add_stored_links();
   while (!pending.empty()) {
     const SchemaVersion table = pending.back();
     pending.pop_back();
     TableHold& hold = holds_.at(table);
-    for (const auto& [database, name] : names_[table]) hold.names.insert(name);
-    for (auto [link, end] = links.equal_range(table); link != end; ++link) {
-      if (is_held(link->second) || is_discarded(link->second)) continue;
-      set_hold(link->second, TableHold::Cause::Link,
-               "it takes the name of the held table '" + hold.name + "', or shares a cascading foreign key with it");
-      pending.push_back(link->second);
+    hold.names.merge(links_.names_of(table));
+    for (const SchemaVersion other : links_.neighbors_of(table)) {
+      if (is_held(other) || is_discarded(other)) continue;
+      set_hold(other, TableHold::Cause::Link, reason_of_link(hold.name));
+      pending.push_back(other);
     }
   }
 }

@@ -3,6 +3,7 @@
 
 #include <weir/connectors/staged_changes.hpp>
 #include <weir/connectors/table_holds.hpp>
+#include <weir/connectors/table_links.hpp>
 
 namespace weir::databases {
 
@@ -16,8 +17,7 @@ class HoldPlan {
   void take(const StagedChange& change);
   /// Does nothing if the table is paused.
   void hold(SchemaVersion table, TableHold::Cause cause, const std::string& reason);
-  /// Call it last. Tables must advance together if a cascade links them, because that is computed from the rows that the target has, and
-  /// if one takes the name of another.
+  /// Call it last. It holds the tables that must advance together with a held one.
   void follow_links();
 
   const TableHolds& stored() const { return stored_; }
@@ -30,10 +30,8 @@ class HoldPlan {
   std::set<SchemaVersion> released() const;
 
  private:
-  using Links = std::multimap<SchemaVersion, SchemaVersion>;
-
   void resume(SchemaVersion table, std::string_view name);
-  Links find_links();
+  void add_stored_links();
   void discard(SchemaVersion table);
   const TableDefinition* definition_of(SchemaVersion table) const;
   void set_hold(SchemaVersion table, TableHold::Cause cause, const std::string& reason);
@@ -43,8 +41,8 @@ class HoldPlan {
   TableHolds holds_;
   const SchemaVersion mirror_;
   std::set<SchemaVersion> discarded_;
-  std::map<SchemaVersion, TableDefinition> defined_;                              // by the events
-  std::map<SchemaVersion, std::set<std::pair<std::string, std::string>>> names_;  // each with its database
+  std::map<SchemaVersion, TableDefinition> defined_;  // by the events
+  TableLinks links_;
 };
 
 }  // namespace weir::databases

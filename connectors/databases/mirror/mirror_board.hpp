@@ -1,4 +1,4 @@
-// What the task of a mirror's sink and the thread that writes to a database tell each other about its tables. Any thread.
+// What the task of a mirror's sink and the thread that writes to its target tell each other about its tables. Any thread.
 #pragma once
 
 #include <atomic>
@@ -9,13 +9,16 @@
 
 namespace weir::databases {
 
+inline constexpr const char* kKeepsTruncatedRows = "it keeps rows that the source has truncated";
+
 class MirrorBoard {
  public:
-  /// When the sink should be told to retry the tables that are held, and to count its dead letters.
+  /// When the sink should be told to retry the tables that are held, to count its dead letters, and to drop expired tables.
   enum class Retry : std::uint8_t { Never, Periodically, AtOnce };
 
   struct Tables {
     /// Those that do not simply follow their sources, by SourceTable::id. Without a backlog, a table may be another mirror's.
+    /// See task_keeper.hpp for targets other than databases.
     std::map<SchemaVersion, api::MirrorTableInfo> tables = {};
     Retry retry = Retry::Never;
   };

@@ -9,7 +9,7 @@ namespace weir {
 enum class SchemaChangeBehavior : std::uint8_t {
   Lenient,    // the target follows the source, but keeps dropped tables and columns, and archives truncated rows
   Evolve,     // the target follows the source, and loses what the source loses
-  Exception,  // the table is held before the change, until another behavior is set; Kafka and Iceberg hold all tables
+  Exception,  // the table is held before the change, until another behavior is set
 };
 
 /// A behavior that can change while the job runs. Copies share it. Any thread.
@@ -32,14 +32,14 @@ class SchemaChangePolicy {
 /// For a target table that has rows, and was not created by a mirror of the same source table.
 enum class ExistingRows : std::uint8_t { Fail, Replace };
 
-/// For a value that the target cannot store, such as NaN in MySQL. With Null, the sink warns about the column. Unless this is Fail, a database
-/// sets aside the rows that it rejects in a table of dead letters. Iceberg has no such table, and treats DeadLetter as Fail.
+/// For a value that the target cannot store, such as NaN in MySQL. With Null, the sink warns about the column. Unless this is Fail, the rows
+/// that the target rejects are set aside in a table of dead letters.
 enum class InvalidValues : std::uint8_t { Fail, Null, DeadLetter };
 
 /// For a table that cannot be captured or written. Auto fails the job before its first copy, and holds the table afterwards.
 enum class TableErrors : std::uint8_t { Auto, Hold, Fail };
 
-/// Where Lenient keeps the rows of a truncated table in a database: in another table, or among the later rows.
+/// Where Lenient keeps the rows of a truncated table: in another table, or among the later rows.
 enum class TruncatedRows : std::uint8_t { Archive, Keep };
 
 struct MirrorPolicy {
@@ -48,6 +48,11 @@ struct MirrorPolicy {
   InvalidValues invalid_values = InvalidValues::DeadLetter;
   TableErrors table_errors = TableErrors::Auto;
   TruncatedRows truncated_rows = TruncatedRows::Archive;
+
+  /// `creates_mirror` says whether the changes in which the fault was met begin with the mirror's first table.
+  bool holds_failed_tables(bool creates_mirror) const {
+    return table_errors == TableErrors::Hold || (table_errors == TableErrors::Auto && !creates_mirror);
+  }
 };
 
 }  // namespace weir

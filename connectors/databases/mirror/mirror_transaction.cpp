@@ -24,8 +24,15 @@ bool MirrorTransaction::run(const ReadParcels& read) {
     }
   } catch (const TableFault& fault) {
     // A second fault of a table that is held, as in the backlog, is not one of that table.
+    if (knowledge_.faults.contains(fault.table) && fault.is_lock) throw Failure(fault.what());
     if (knowledge_.faults.contains(fault.table)) throw;
-    add_fault(fault.table, TableHold::Cause::Error, fault.what());
+    const std::vector<TargetTable*> tables = target_.catalog.tables_of(fault.table);
+    const std::string name = tables.empty() ? "a table" : "'" + tables.front()->definition.id() + "'";
+    if (fault.is_lock) add_fault(fault.table, TableHold::Cause::Lock, "another session has locked " + name + ": " + fault.what());
+    else add_fault(fault.table, TableHold::Cause::Error, fault.what());
+    knowledge_.has_met_lock = knowledge_.has_met_lock || fault.is_lock;
+  } catch (const LockTimeout&) {
+    if (std::exchange(knowledge_.has_met_lock, true)) throw;  // the lock is on one of the mirror's own tables
   }
   target_.database.roll_back();
   target_.catalog.forget();
@@ -35,16 +42,16 @@ bool MirrorTransaction::run(const ReadParcels& read) {
 bool MirrorTransaction::write(const ReadParcels& read) {
   target_.catalog.refresh();
   holds_.emplace(target_, backlog_.read_holds(), knowledge_.mirror);
+  if (knowledge_.has_met_lock) target_.database.shorten_lock_waits();
   target_.database.run("SAVEPOINT weir_mirror");
   const auto is_held = [&](const auto& failed) { return holds_->is_held(failed.first); };
-  if (knowledge_.faults.empty() && std::ranges::all_of(target_.database.failed_alterations(), is_held))
-    writer_.emplace(target_, letters_, knowledge_.with_letters);
+  if (knowledge_.faults.empty() && std::ranges::all_of(target_.database.failed_alterations(), is_held)) open_writer();
   read_pass(read);
   if (!writer_) {
     target_.database.run("ROLLBACK TO SAVEPOINT weir_mirror");
     if (!prepare()) return false;
     is_first_pass_ = false;
-    writer_.emplace(target_, letters_, knowledge_.with_letters);
+    open_writer();
     if (!released_.empty()) {
       backlog_.read(released_, last_commit_, [&](std::string_view changes) {
         while (!changes.empty()) writer_->add(take_change(changes));
@@ -56,6 +63,13 @@ bool MirrorTransaction::write(const ReadParcels& read) {
   }
   finish();
   return true;
+}
+
+void MirrorTransaction::open_writer() {
+  using enum ChangeApplier::Sending;
+  const auto was_locked = [&](SchemaVersion table) { return holds_->stored().at(table).cause == TableHold::Cause::Lock; };
+  const bool expects_lock = knowledge_.has_met_lock || std::ranges::any_of(released_, was_locked);
+  writer_.emplace(target_, letters_, knowledge_.with_letters, expects_lock ? ByTable : Together);
 }
 
 void MirrorTransaction::read_pass(const ReadParcels& read) {
@@ -102,6 +116,7 @@ void MirrorTransaction::plan_holds() {
     target_.database.discard_alterations(table);
     std::erase_if(target_.catalog.tables, [&](const auto& entry) { return entry.second.source.id == table; });
   }
+  if (!holds_->released().empty()) target_.database.shorten_lock_waits();
   target_.database.retry_alterations(holds_->released());
   for (const auto& [table, error] : target_.database.failed_alterations()) {
     if (!target_.catalog.tables_of(table).empty() || holds_->stored().contains(table)) holds_->hold(table, TableHold::Cause::Error, error);
@@ -127,6 +142,8 @@ bool MirrorTransaction::plan_ddl(const std::vector<SchemaEvent>& events) {
     } catch (const Rejection& rejection) {
       add_fault(event.table.id, TableHold::Cause::Error, rejection.what());
       target_.database.run("ROLLBACK TO SAVEPOINT weir_planning");  // it may have been the server's
+    } catch (const LockTimeout& timeout) {
+      throw TableFault(event.table.id, timeout);
     }
   }
   if (knowledge_.faults.size() > known_faults) return false;

@@ -4,7 +4,7 @@
 // collects them. It is then rolled back, the DDL runs, and a second pass writes all rows into the final tables.
 //
 // A fault of one table ends the attempt, and the next one holds that table from the beginning. A table therefore never shows a part of a
-// source transaction.
+// source transaction. A lock timeout in a batch of several tables first has the next attempt send each table's statements separately.
 #pragma once
 
 #include <weir/connectors/change_writer.hpp>
@@ -21,7 +21,8 @@ class MirrorTransaction {
   struct Knowledge {
     SchemaVersion mirror = 0;
     std::set<SchemaVersion> with_letters = {};
-    TableHolds faults = {};  // only their causes and reasons
+    TableHolds faults = {};     // only their causes and reasons
+    bool has_met_lock = false;  // that timed out
   };
 
   MirrorTransaction(const MirrorTarget& target, SchemaChangeLog& log, Knowledge& knowledge)
@@ -49,6 +50,7 @@ class MirrorTransaction {
   struct LockLimitReached {};
 
   bool write(const ReadParcels& read);
+  void open_writer();
   void read_pass(const ReadParcels& read);
   bool prepare();
   void plan_holds();

@@ -18,9 +18,9 @@ void SchemaChangeLog::admit(const SchemaChange& change, SchemaChangeBehavior beh
   if (const auto reason = reason_to_hold(change, behavior)) throw Failure(*reason);
 }
 
-void SchemaChangeLog::report(ChangeReport report) {
+void SchemaChangeLog::report_table(SchemaVersion table, const std::string& text) {
   const std::scoped_lock lock(mutex_);
-  reports_.push_back(std::move(report));
+  reports_.push_back({"table " + text, "table-" + std::to_string(table) + "-" + std::to_string(schema_version_now())});
 }
 
 void SchemaChangeLog::published(const std::vector<SchemaChange>& changes, SchemaChangeBehavior behavior) {

@@ -22,7 +22,8 @@ class SchemaChangeLog {
   void admit(const SchemaChange& change, SchemaChangeBehavior behavior);
   /// Reports the changes of a committed transaction. Its new tables share one report, so that they do not flood the history.
   void published(const std::vector<SchemaChange>& changes, SchemaChangeBehavior behavior);
-  void report(ChangeReport report);
+  /// Reports a new state of a table. The text begins with its name.
+  void report_table(SchemaVersion table, const std::string& text);
   std::vector<ChangeReport> take_reports();
 
  private:

@@ -45,7 +45,7 @@ void SchemaEvolution::plan(const SchemaEvent& event) {
   const std::vector<TargetTable*> tables = target_.catalog.tables_of(event.table.id);
   if (tables.empty() && event.before) fail_for_lost_table(target_.database);
   if (tables.empty()) return start(event.table);
-  if (event.action == DatabaseAction::Truncate && !event.is_partial) truncated_.insert(event.table.id);
+  if (event.truncates_known_rows()) truncated_.insert(event.table.id);
   TargetTable& table = *tables.back();
   if (table.version >= event.table.version) return;
   table.version = event.table.version;
@@ -110,12 +110,12 @@ void SchemaEvolution::evolve(TargetTable& table, const SchemaEvent& event) {
 void SchemaEvolution::truncate(TargetTable& table, const SchemaEvent& event) {
   TargetTable* const outdated = target_.catalog.outdated_table_of(event.table.id);
   if (outdated != nullptr && target_.is_lenient()) outdated->keeps_data = true;
-  if (event.is_partial) {
+  if (!event.truncates_known_rows()) {
     table.keeps_data = table.keeps_data || target_.is_lenient();
     return;
   }
-  table.keeps_rows = target_.is_lenient() && !target_.archives_truncated_rows();
-  table.keeps_data = table.keeps_rows;
+  table.keeps_rows = (event.is_partial && table.keeps_rows) || (target_.is_lenient() && !target_.archives_truncated_rows());
+  table.keeps_data = (event.is_partial && table.keeps_data) || table.keeps_rows;
 }
 
 TableDefinition SchemaEvolution::target_definition(const TableDefinition& source) const {
@@ -130,8 +130,8 @@ TableDefinition SchemaEvolution::target_definition(const TableDefinition& source
 }
 
 TargetTable& SchemaEvolution::add_table(const SourceTable& source) {
-  TargetTable& table = target_.catalog.tables[source.version] = {
-      .id = source.version, .version = source.version, .source = source, .definition = target_definition(source.definition)};
+  TargetTable& table = target_.catalog.add(
+      {.id = source.version, .version = source.version, .source = source, .definition = target_definition(source.definition)});
   table.stored_as = table.name();
   return table;
 }

@@ -1,7 +1,9 @@
 #include <weir/connectors/source_schema.hpp>
 
 #include <algorithm>
+#include <chrono>
 
+#include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/table_difference.hpp>
@@ -47,6 +49,10 @@ SchemaChange describe_alteration(const TableDefinition& before, const SourceTabl
 
 }  // namespace
 
+SchemaVersion schema_version_now() {
+  return static_cast<SchemaVersion>(std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count());
+}
+
 void pack_number(std::string& row, std::uint64_t number) { pack_text(row, std::to_string(number)); }
 
 std::uint64_t take_number(std::string_view& row) { return parse_whole<std::uint64_t>(take_value(row).text).value_or(0); }
@@ -68,6 +74,11 @@ SourceTable SourceTable::unpacked(std::string_view packed) {
           !packed.empty() && take_number(packed) != 0};
 }
 
+bool SchemaEvent::removes_rows() const {
+  using enum DatabaseAction;
+  return action == Drop || action == CopyBegin || action == Suspend || (action == Truncate && !is_partial);
+}
+
 SchemaChange SchemaEvent::describe() const {
   using enum SchemaChange::Kind;
   const std::string name = table.definition.id();
@@ -86,6 +97,7 @@ std::string SchemaEvent::packed() const {
   pack_text(row, table.packed());
   pack_text(row, before ? before->packed() : "");
   if (is_partial) pack_number(row, 1);
+  if (!partition.empty()) pack_text(row, partition);
   return row;
 }
 
@@ -93,6 +105,7 @@ SchemaEvent SchemaEvent::unpacked(std::string_view packed) {
   SchemaEvent event{static_cast<DatabaseAction>(take_number(packed)), SourceTable::unpacked(take_value(packed).text)};
   if (const std::string_view earlier = take_value(packed).text; !earlier.empty()) event.before = SourceTable::unpacked(earlier);
   event.is_partial = !packed.empty() && take_number(packed) != 0;
+  if (!packed.empty()) event.partition = take_value(packed).text;
   return event;
 }
 
@@ -100,7 +113,7 @@ SourceSchema::SourceSchema(const std::vector<std::string>& packed) {
   for (std::string_view row : packed) {
     const Known known{SourceTable::unpacked(take_value(row).text), unpack_definition(take_value(row).text)};
     version_ = std::max(version_, known.table.version);
-    tables_[known.sent.id()] = known;
+    tables_[names_[known.table.id] = known.sent.id()] = known;
   }
 }
 
@@ -119,15 +132,15 @@ const SourceTable* SourceSchema::find(std::string_view id) const {
 }
 
 const SourceTable* SourceSchema::find(SchemaVersion id) const {
-  const auto found = std::ranges::find(tables_, id, [](const auto& entry) { return entry.second.table.id; });
-  return found == tables_.end() ? nullptr : &found->second.table;
+  const auto found = names_.find(id);
+  return found == names_.end() ? nullptr : find(found->second);
 }
 
-SchemaVersion SourceSchema::first_table() const {
-  SchemaVersion first = 0;
-  for (const auto& [id, known] : tables_) first = first == 0 ? known.table.id : std::min(first, known.table.id);
-  return first;
+std::vector<const SourceTable*> SourceSchema::tables() const {
+  return mapped(tables_, [](const auto& entry) { return &entry.second.table; });
 }
+
+SchemaVersion SourceSchema::first_table() const { return names_.empty() ? 0 : names_.begin()->first; }
 
 const SourceTable& SourceSchema::table(std::string_view id) const {
   if (const SourceTable* found = find(id)) return *found;
@@ -148,11 +161,13 @@ std::vector<SchemaEvent> SourceSchema::apply(const DatabaseChange& change, Schem
     }
     if (change.action == DatabaseAction::Suspend) {
       const SchemaEvent event{change.action, table, table};
+      names_.erase(table.id);
       tables_.erase(known);
       return {event};
     }
     SchemaEvent event = advance(change.action, id, std::nullopt);
     event.is_partial = change.action == DatabaseAction::Truncate && change.after.view() == kSomeRows;
+    if (event.is_partial) event.partition = change.before.view();
     return {event};
   }
   TableDefinition sent = change.definition();
@@ -176,7 +191,8 @@ SchemaEvent SourceSchema::advance(DatabaseAction action, const std::string& id, 
   else known.table.generation = version_;
   if (action == DatabaseAction::CopyBegin) known.table.is_copying = true;
   event.table = known.table;
-  if (action != DatabaseAction::Drop) tables_[event.table.definition.id()] = std::move(known);
+  if (action == DatabaseAction::Drop) names_.erase(event.table.id);
+  else tables_[names_[event.table.id] = event.table.definition.id()] = std::move(known);
   return event;
 }
 

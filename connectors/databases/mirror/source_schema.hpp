@@ -10,6 +10,7 @@ namespace weir::databases {
 
 /// Orders the schema events of a job, and differs from those of other jobs: a strictly increasing time in nanoseconds.
 using SchemaVersion = std::uint64_t;
+SchemaVersion schema_version_now();
 
 void pack_number(std::string& row, std::uint64_t number);
 std::uint64_t take_number(std::string_view& row);
@@ -43,10 +44,15 @@ struct SchemaEvent {
   DatabaseAction action = DatabaseAction::Define;
   SourceTable table = {};  // after the event
   std::optional<SourceTable> before = {};
-  bool is_partial = false;  // of a Truncate; see kSomeRows
+  bool is_partial = false;     // of a Truncate; see kSomeRows
+  std::string partition = {};  // of such a Truncate, if no copy follows: the packed PartitionRows
 
   /// Whether it only repeats a definition, or ends a copy or the capture of its table.
   bool keeps_version() const { return before && before->version == table.version; }
+  /// Whether the rows that the table had so far are of no further use.
+  bool removes_rows() const;
+  /// Whether it is a Truncate whose rows a target can find.
+  bool truncates_known_rows() const { return action == DatabaseAction::Truncate && (!is_partial || !partition.empty()); }
   SchemaChange describe() const;
   std::string packed() const;
   static SchemaEvent unpacked(std::string_view packed);
@@ -62,6 +68,7 @@ class SourceSchema {
   /// Null if it has not.
   const SourceTable* find(std::string_view id) const;
   const SourceTable* find(SchemaVersion id) const;
+  std::vector<const SourceTable*> tables() const;
   /// The ID of the oldest table, or 0.
   SchemaVersion first_table() const;
   /// Takes a change from Define to Suspend. Returns no event for a repeated definition.
@@ -79,6 +86,7 @@ class SourceSchema {
   SchemaEvent advance(DatabaseAction action, const std::string& id, std::optional<TableDefinition> sent);
 
   std::map<std::string, Known, std::less<>> tables_;
+  std::map<SchemaVersion, std::string> names_;  // the keys of `tables_`, by SourceTable::id
   SchemaVersion version_ = 0;
 };
 

@@ -17,6 +17,7 @@ struct TableHold {
     Pause,       // by a command
     Link,        // it shares a name or a cascading foreign key with a table that is held
     CatchingUp,  // its backlog is too large for one transaction
+    Lock,        // another session has locked it
   };
 
   Cause cause = Cause::Error;

@@ -8,17 +8,14 @@
 namespace weir::databases {
 namespace {
 
-bool is_finished(const TargetTable& table) { return table.status == TargetTable::Status::Live && !table.is_incomplete; }
+/// Within which the source may give the name of a renamed or dropped table to its successor.
+constexpr auto kLongestSwap = static_cast<SchemaVersion>(std::chrono::nanoseconds(std::chrono::minutes(10)).count());
 
-/// Runs a step that reads or writes the tables of one source table.
-void attribute_faults(SchemaVersion source, const std::function<void()>& step) try { step(); } catch (const Rejection& rejection) {
-  throw TableFault(source, rejection.what());
-}
+bool is_finished(const TargetTable& table) { return table.status == TargetTable::Status::Live && !table.is_incomplete; }
 
 }  // namespace
 
 TargetTable* find_recent_holder(TargetCatalog& catalog, const TargetName& name, SchemaVersion now) {
-  constexpr auto kLongestSwap = static_cast<SchemaVersion>(std::chrono::nanoseconds(std::chrono::minutes(10)).count());
   for (auto& [id, table] : catalog.tables) {
     if (table.former_name == name && table.stored_as == table.name() && now < table.renamed_at + kLongestSwap) return &table;
   }
@@ -27,7 +24,11 @@ TargetTable* find_recent_holder(TargetCatalog& catalog, const TargetName& name, 
 
 std::vector<TableStatement> TablePlacement::place() {
   auto& tables = target_.catalog.tables;
-  for (const auto& [id, table] : tables) original_names_[id] = table.stored_as;
+  for (const auto& [id, table] : tables) {
+    original_names_[id] = table.stored_as;
+    if (table.status == TargetTable::Status::Live && (table.is_incomplete || held_.contains(table.source.id)))
+      awaited_names_.insert(table.name());
+  }
   std::vector<Claim> claims;
   // A claim may move a table that was in its place, which then needs a claim too.
   for (std::size_t known = SIZE_MAX; std::exchange(known, claims.size()) != claims.size();) {
@@ -50,11 +51,7 @@ std::vector<TableStatement> TablePlacement::place() {
 bool TablePlacement::may_move(const TargetTable& table) const {
   if (held_.contains(table.source.id)) return false;
   if (table.stored_as == table.name() && table.status == TargetTable::Status::Live) return true;
-  return std::ranges::none_of(target_.catalog.tables, [&](const auto& entry) {
-    const TargetTable& other = entry.second;
-    const bool waits = other.is_incomplete || held_.contains(other.source.id);
-    return other.status == TargetTable::Status::Live && waits && other.name() == table.stored_as;
-  });
+  return !awaited_names_.contains(table.stored_as);
 }
 
 TablePlacement::Claim TablePlacement::claim_name(TargetTable& table) {
@@ -127,6 +124,7 @@ void TablePlacement::tidy(TargetTable& table) {
     removed_.insert(table.id);
   }
   if (table.status == Dropped) return drop(table);
+  if (table.status == Kept && table.expires_at != 0 && schema_version_now() >= table.expires_at) return expire(table);
   if (table.status != Kept && table.status != Outdated) return;
   const TargetTable* const holder = stored_as(table.name());
   if (holder == nullptr) ddl_.rename(table, table.name());
@@ -142,23 +140,39 @@ void TablePlacement::archive(TargetTable& table) {
   removed_.insert(table.id);
 }
 
-/// The columns of others are never dropped. A table that has views stays, without rows, for the next table of its name.
+/// The columns of others are never dropped. A table that has views stays, without rows, for the next table of its name. One with
+/// other additions does so for a while.
 void TablePlacement::drop(TargetTable& table) {
   const auto original = original_names_.find(table.id);
   if (!table.stored_as.name.empty() && !table.is_hidden() && original != original_names_.end()) {
-    if (target_.database.additions_to(original->second) == Additions::Dependents) {
+    const Additions additions = target_.database.additions_to(original->second);
+    if (additions == Additions::Dependents) {
       warnings_.push_back("the table " + dialect_.quoted(table.stored_as) + " is emptied instead of dropped, because views depend on it");
-      ddl_.add("DELETE FROM " + dialect_.quoted(table.stored_as));
-      table.definition.schema = table.stored_as.schema;
-      table.definition.name = table.stored_as.name;
-      table.status = TargetTable::Status::Kept;
-      table.has_ended = true;
-      return;
+      return keep_emptied(table);
     }
     if (target_.database.describe(original->second).types.size() > table.definition.columns.size()) return archive(table);
+    if (additions == Additions::Some && table.status == TargetTable::Status::Dropped) {
+      table.expires_at = schema_version_now() + kLongestSwap;
+      return keep_emptied(table);
+    }
   }
   if (!table.stored_as.name.empty()) ddl_.add("DROP TABLE IF EXISTS " + dialect_.quoted(std::exchange(table.stored_as, {})));
   removed_.insert(table.id);
+}
+
+void TablePlacement::keep_emptied(TargetTable& table) {
+  ddl_.add("DELETE FROM " + dialect_.quoted(table.stored_as));
+  table.definition.schema = table.stored_as.schema;
+  table.definition.name = table.stored_as.name;
+  table.status = TargetTable::Status::Kept;
+  table.has_ended = true;
+}
+
+/// Somebody may have replaced or filled the table meanwhile.
+void TablePlacement::expire(TargetTable& table) {
+  table.expires_at = 0;
+  if (target_.database.identity_of(table.stored_as) != table.identity) return;
+  if (target_.database.run("SELECT 1 FROM " + dialect_.quoted(table.stored_as) + " LIMIT 1").empty()) drop(table);
 }
 
 bool TablePlacement::keeps_identity(const TargetTable& table) {

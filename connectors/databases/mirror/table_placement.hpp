@@ -44,6 +44,8 @@ class TablePlacement {
   void tidy(TargetTable& table);
   void archive(TargetTable& table);
   void drop(TargetTable& table);
+  void keep_emptied(TargetTable& table);
+  void expire(TargetTable& table);
   bool keeps_identity(const TargetTable& table);
   TargetTable* stored_as(const TargetName& name);
 
@@ -52,6 +54,7 @@ class TablePlacement {
   TableDdl ddl_;
   const std::set<SchemaVersion> held_;
   std::map<SchemaVersion, TargetName> original_names_;  // before the statements, which have not run while they are planned
+  std::set<TargetName> awaited_names_;                  // of the live tables that are incomplete or held
   std::set<SchemaVersion> removed_;                     // from the catalog
   std::vector<std::string> warnings_;
 };

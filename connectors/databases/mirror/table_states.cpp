@@ -16,7 +16,7 @@ std::optional<api::MirrorTableInfo> state_in_catalog(const TargetTable& table) {
   } else if (table.is_incomplete) {
     info.state = api::table_state::kCopying;
   } else if (table.keeps_rows) {
-    info.reason = "it keeps rows that the source has truncated";
+    info.reason = kKeepsTruncatedRows;
   } else {
     return std::nullopt;
   }
@@ -32,6 +32,7 @@ TableStates read_table_states(const MirrorTarget& target, SchemaVersion mirror) 
   std::erase_if(states.holds, [&](const auto& hold) { return hold.second.mirror != mirror; });
   MirrorBoard::Tables& board = states.board;
   for (const auto& [id, table] : target.catalog.tables) {
+    if (table.status == TargetTable::Status::Kept && table.expires_at != 0) board.retry = MirrorBoard::Retry::Periodically;
     if (table.status != TargetTable::Status::Live || table.has_ended) continue;
     if (auto info = state_in_catalog(table)) board.tables[table.source.id] = *std::move(info);
     if (const auto letters = states.dead_letters.find(table.source.id); letters != states.dead_letters.end()) {

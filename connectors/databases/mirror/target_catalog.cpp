@@ -25,6 +25,7 @@ std::string catalog_entry_of(const TargetTable& table) {
   pack_target_name(row, table.stored_as);
   pack_target_name(row, table.former_name);
   pack_number(row, table.renamed_at);
+  if (table.expires_at != 0) pack_number(row, table.expires_at);
   std::string entry;
   append_base64(entry, row);
   return entry;
@@ -55,6 +56,7 @@ TargetTable table_of_entry(SchemaVersion id, const std::string& entry) {
   table.stored_as = take_target_name(row);
   table.former_name = take_target_name(row);
   table.renamed_at = take_number(row);
+  if (!row.empty()) table.expires_at = take_number(row);
   return table;
 }
 
@@ -65,10 +67,11 @@ void TargetCatalog::refresh() {
   if (!is_stale_ && database_.run("SELECT SUM(checksum) FROM " + catalog).at(0).at(0).value_or("0") == std::to_string(sum)) return;
   is_stale_ = false;
   tables.clear();
+  by_source_.clear();
   checksums_.clear();
   for (const auto& row : database_.run("SELECT id, entry FROM " + catalog)) {
     const SchemaVersion id = std::stoull(row[0].value());
-    tables[id] = table_of_entry(id, row[1].value());
+    add(table_of_entry(id, row[1].value()));
     checksums_[id] = entry_checksum(*row[1]);
   }
 }
@@ -94,17 +97,30 @@ void TargetCatalog::identify_tables() {
   }
 }
 
-std::vector<TargetTable*> TargetCatalog::tables_of(SchemaVersion source) {
+TargetTable& TargetCatalog::add(TargetTable table) {
+  const SchemaVersion id = table.id;
+  by_source_.emplace(table.source.id, id);
+  return tables[id] = std::move(table);
+}
+
+std::vector<TargetTable*> TargetCatalog::all_tables_of(SchemaVersion source) {
   std::vector<TargetTable*> found;
-  for (auto& [id, table] : tables) {
-    if (table.source.id == source && (!table.has_ended || table.status == TargetTable::Status::Kept)) found.push_back(&table);
+  for (auto next = by_source_.lower_bound({source, 0}); next != by_source_.end() && next->first == source; ++next) {
+    if (const auto table = tables.find(next->second); table != tables.end() && table->second.source.id == source)
+      found.push_back(&table->second);
   }
   return found;
 }
 
+std::vector<TargetTable*> TargetCatalog::tables_of(SchemaVersion source) {
+  std::vector<TargetTable*> found = all_tables_of(source);
+  std::erase_if(found, [](const TargetTable* table) { return table->has_ended && table->status != TargetTable::Status::Kept; });
+  return found;
+}
+
 TargetTable* TargetCatalog::outdated_table_of(SchemaVersion source) {
-  for (auto& [id, table] : tables) {
-    if (table.source.id == source && table.status == TargetTable::Status::Outdated) return &table;
+  for (TargetTable* table : all_tables_of(source)) {
+    if (table->status == TargetTable::Status::Outdated) return table;
   }
   return nullptr;
 }

@@ -2,7 +2,7 @@
 // other tables there, whichever checkpoint the job is restored from.
 //
 //   entry := base64 of the packed row (version, status, is_hidden, keeps_data, has_ended, source, definition, [identity,
-//            [is_incomplete, keeps_rows, stored_as, former_name, renamed_at]])
+//            [is_incomplete, keeps_rows, stored_as, former_name, renamed_at, [expires_at]]])
 #pragma once
 
 #include <weir/connectors/source_schema.hpp>
@@ -34,6 +34,7 @@ struct TargetTable {
   TargetName stored_as = {};        // its present name
   TargetName former_name = {};      // before its latest rename in the source
   SchemaVersion renamed_at = 0;
+  SchemaVersion expires_at = 0;  // of an emptied table that is kept only for a successor; 0: never
 
   /// The name that it should have.
   TargetName name() const { return {definition.schema, definition.name}; }
@@ -57,16 +58,20 @@ class TargetCatalog {
   /// Makes the next refresh() read the catalog, after changes in memory that were not committed.
   void forget() { is_stale_ = true; }
 
+  TargetTable& add(TargetTable table);
   /// The tables of a source table, oldest first. The first gets its rows, and the last its DDL.
   std::vector<TargetTable*> tables_of(SchemaVersion source);
   /// The table that readers see while a new copy of the source table is filled, or null.
   TargetTable* outdated_table_of(SchemaVersion source);
 
-  std::map<SchemaVersion, TargetTable> tables;  // by ID
+  std::map<SchemaVersion, TargetTable> tables;  // by ID; only add() may insert
 
  private:
+  std::vector<TargetTable*> all_tables_of(SchemaVersion source);
+
   TargetDatabase& database_;
-  std::map<SchemaVersion, std::uint64_t> checksums_;  // of the stored entries
+  std::set<std::pair<SchemaVersion, SchemaVersion>> by_source_;  // the IDs of source and table; it may have outdated pairs
+  std::map<SchemaVersion, std::uint64_t> checksums_;             // of the stored entries
   bool is_stale_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include <weir/connectors/database_session.hpp>
+#include <weir/connectors/lock_timeout.hpp>
 #include <weir/connectors/source_schema.hpp>
 #include <weir/connectors/target_dialect.hpp>
 
@@ -25,13 +26,25 @@ class Rejection : public PermanentFailure {
   Of subject;
 };
 
-/// A Rejection of a table, which is named by its SourceTable::id.
+/// A Rejection of a table or a LockTimeout on it. The table is named by its SourceTable::id.
 class TableFault : public PermanentFailure {
  public:
   TableFault(SchemaVersion table, const std::string& message) : PermanentFailure(message), table(table) {}
+  TableFault(SchemaVersion table, const LockTimeout& timeout) : PermanentFailure(timeout.what()), table(table), is_lock(true) {}
 
   SchemaVersion table;
+  bool is_lock = false;
 };
+
+/// Runs a step that reads or writes the tables of one source table, and throws its faults as a TableFault.
+void attribute_faults(SchemaVersion table, const auto& step) try { step(); } catch (const Rejection& rejection) {
+  throw TableFault(table, rejection.what());
+} catch (const LockTimeout& timeout) {
+  throw TableFault(table, timeout);
+}
+
+/// How long a transaction waits for a lock while it retries held tables, which delays all others.
+inline constexpr int kShortLockWaitSeconds = 2;
 
 struct TableStatement {
   SchemaVersion table;  // the source table that is held if the statement fails
@@ -91,6 +104,8 @@ class TargetDatabase {
   /// Begins a transaction, and keeps other mirrors out of the database until it ends. First completes the journal of alter(), except for
   /// statements that have failed before.
   virtual void begin() = 0;
+  /// Until the transaction ends, or is rolled back to an earlier savepoint, a lock times out after kShortLockWaitSeconds.
+  virtual void shorten_lock_waits() = 0;
   /// Runs DDL, and throws TableFault if that fails. If DDL is not transactional, this commits the transaction together with a journal of
   /// the statements, runs them, and begins another transaction. A failed statement stays in the journal with the later ones of its table.
   virtual void alter(const std::vector<TableStatement>& statements) = 0;

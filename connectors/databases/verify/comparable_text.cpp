@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include <weir/base/hex.hpp>
+#include <weir/base/mapped.hpp>
 #include <weir/base/parse_whole.hpp>
 #include <weir/connectors/target_dialect.hpp>
 
@@ -43,6 +44,10 @@ std::string comparable_text(const ColumnType& type, std::string_view text) {
   }
 }
 
+std::string bytes_of_value(const ColumnType& type, const PackedValue& value) {
+  return value.is_present() ? comparable_text(type, value.text) : "\x1e";
+}
+
 }  // namespace
 
 std::vector<std::uint32_t> identifying_columns(const TableDefinition& table) {
@@ -55,11 +60,53 @@ std::vector<std::uint32_t> identifying_columns(const TableDefinition& table) {
 std::string identity_of_row(const TableDefinition& table, const std::vector<PackedValue>& row) {
   std::string bytes;
   for (const std::uint32_t column : identifying_columns(table)) {
-    bytes += row.at(column).is_present() ? comparable_text(table.columns[column].type, row[column].text) : "\x1e";
+    bytes += bytes_of_value(table.columns[column].type, row.at(column));
     bytes += kValueSeparator;
   }
   if (!bytes.empty()) bytes.pop_back();
   return bytes;
+}
+
+std::string identity_of_key(const TableDefinition& table, const RowTexts& key) {
+  const std::string row = packed_texts(table, identifying_columns(table), key);
+  return identity_of_row(table, unpack(row));
+}
+
+bool is_hashed_first(const TableDefinition& table, const ColumnType& type) {
+  using enum TypeKind;
+  constexpr std::uint32_t kLargeValueSize = 1 << 16;
+  const bool is_unlimited = type.size >= kLargeValueSize || (type.size == 0 && type.labels.empty());
+  return is_unlimited && (type.kind == Binary || type.kind == Json || (type.kind == String && table.product != Product::Postgres));
+}
+
+std::string bytes_of_row(const TableDefinition& table, const std::vector<PackedValue>& row, std::uint64_t (*hash)(std::string_view)) {
+  std::string bytes;
+  for (std::size_t column = 0; column < table.columns.size(); ++column) {
+    const ColumnType& type = table.columns[column].type;
+    const std::string value = bytes_of_value(type, row.at(column));
+    if (column > 0) bytes += kValueSeparator;
+    bytes += is_hashed_first(table, type) ? std::to_string(hash(value)) : value;
+  }
+  return bytes;
+}
+
+std::string packed_texts(const TableDefinition& table, const std::vector<std::uint32_t>& columns, const RowTexts& texts) {
+  std::string row;
+  for (std::uint32_t column = 0; column < table.columns.size(); ++column) {
+    const auto place = static_cast<std::size_t>(std::ranges::find(columns, column) - columns.begin());
+    if (place == columns.size()) pack_absent(row);
+    else if (const std::optional<std::string>& text = texts.at(place); !text) pack_null(row);
+    else pack_text(row, table.columns[column].type.kind == TypeKind::Binary ? parse_hex(*text).value_or("") : *text);
+  }
+  return row;
+}
+
+RowTexts key_texts_of_row(const TableDefinition& table, const std::vector<PackedValue>& row) {
+  return mapped(identifying_columns(table), [&](std::uint32_t column) -> std::optional<std::string> {
+    const PackedValue& value = row.at(column);
+    if (!value.is_present()) return std::nullopt;
+    return table.columns[column].type.kind == TypeKind::Binary ? hex_text(value.text) : std::string(value.text);
+  });
 }
 
 }  // namespace weir::databases

@@ -1,66 +1,62 @@
-// The queries of a verification for one table on one server. Rows and keys are texts (database_reader.hpp) in the order of the source's
-// columns.
+// The queries of a verification for one table on one database server.
 #pragma once
 
-#include <weir/connectors/verify_session.hpp>
+#include <weir/connectors/compared_rows.hpp>
+#include <weir/connectors/database_reader.hpp>
 
 namespace weir::databases {
 
-using RowTexts = std::vector<std::optional<std::string>>;
+/// Counts the bytes of statements and results.
+struct MeteredReader {
+  std::unique_ptr<DatabaseReader> reader;
+  std::uint64_t bytes = 0;
 
-/// The keys after `after` up to `last`. An empty one means no limit.
-struct KeyRange {
-  RowTexts after = {};
-  RowTexts last = {};
+  TargetDatabase::Rows run(const std::string& query);
 };
 
-struct Checksum {
-  std::uint64_t rows = 0;
-  std::uint64_t sum = 0;  // of the rows' hashes, modulo 2^64
-
-  void add(const std::optional<std::string>& count, const std::optional<std::string>& hashes);
-  friend bool operator==(const Checksum&, const Checksum&) = default;
-};
-
-class ComparedTable {
+class ComparedTable final : public ComparedRows {
  public:
-  /// The session and the table outlive this.
-  ComparedTable(VerifySession& session, VerifySession::Side side, const TargetTable& table);
+  /// The server outlives this. It stores the table under `name`, with the columns of `stored`. Throws TableDisturbed.
+  ComparedTable(MeteredReader& server, TableDefinition source, const TargetName& name, const TableDefinition& stored);
 
-  /// Whether the server can scan the key in order, and whether all servers have the same order.
-  bool has_ordered_key() const;
-  bool has_portable_order() const;
-  /// Empty if the server cannot store one of the values.
-  std::optional<std::vector<std::string>> literals_of(const RowTexts& key) const;
+  bool has_portable_order() const override;
+  bool can_store(const RowTexts& key) const override { return literals_of(key).has_value(); }
+  std::map<std::uint64_t, Checksum> checksums(const RowScan& scan) override;
+  Listing list(const RowScan& scan, const std::set<std::uint64_t>& buckets) override;
+  Listing find(const RowKeys& keys, const Pace& pace) override;
+
   /// The key that so many rows precede in the range; empty if there is none.
   RowTexts key_at(const KeyRange& range, std::uint64_t offset);
+  /// With all their columns, packed.
+  std::vector<std::string> whole_rows(const RowKeys& keys, const Pace& pace);
+  RowKeys keys_where(const std::string& condition, std::uint64_t limit);
+  /// The column with this name in the source, in any case, or null.
+  const TargetColumn* column(const std::string& name) const;
+
+ private:
+  bool has_ordered_key() const;
+  std::optional<std::vector<std::string>> literals_of(const RowTexts& key) const;
 
   // Conditions.
   std::string within(const KeyRange& range) const;
   std::string has_identity(const std::vector<std::string_view>& identities) const;
-  /// Narrows a search for these keys down by the index, if that is possible.
   std::string may_have_key(const std::vector<const RowTexts*>& keys) const;
+  std::string is_unchanged(const RowScan& scan) const;
 
   // Expressions.
   std::string bucket(std::uint64_t buckets) const;
-  const std::string& row_hash() const { return row_hash_; }
-  /// Lists of expressions for the texts of the identifying columns, and of all columns.
-  std::string key_texts() const { return texts_of(key_); }
-  std::string row_texts() const { return texts_of(columns_); }
-  /// The column with this name in the source, in any case, or null.
-  const TargetColumn* find(const std::string& column) const;
-
-  TargetDatabase::Rows select(const std::string& expressions, const std::string& condition, const std::string& clauses = {});
-
- private:
   std::string texts_of(const std::vector<TargetColumn>& columns) const;
   std::string hash_of_row() const;
 
-  VerifySession& session_;
-  const VerifySession::Side side_;
-  const TableDefinition& source_;
+  void for_pieces(const RowScan& scan, const std::function<std::uint64_t(const std::string& condition)>& query);
+  void for_batches(const RowKeys& keys, const Pace& pace, const std::function<void(const std::string& condition)>& query) const;
+  void add_rows(const std::string& condition, Listing& listing);
+  TargetDatabase::Rows select(const std::string& expressions, const std::string& condition, const std::string& clauses = {});
+
+  MeteredReader& server_;
+  const TableDefinition source_;
   const ChecksumSql& sql_;
-  DatabaseReader::TableRows rows_;
+  const DatabaseReader::TableRows rows_;
   std::vector<TargetColumn> columns_;
   std::vector<TargetColumn> key_;  // the identifying columns
   std::string identity_;
@@ -69,8 +65,5 @@ class ComparedTable {
 
 /// The alias of the table in these queries.
 inline constexpr const char* kComparedAlias = "weir_compared";
-
-/// Packs the texts of the identifying columns or of all columns. The others are absent.
-std::string packed_texts(const TableDefinition& table, const std::vector<std::uint32_t>& columns, const RowTexts& texts);
 
 }  // namespace weir::databases

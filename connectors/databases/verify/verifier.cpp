@@ -105,7 +105,7 @@ api::VerifiedTableInfo Verifier::try_to_verify(const std::string& table, const R
   while (links_.mailbox.server().empty()) pause(Duration(100));
   if (!session_) session_.emplace(links_, stop_, [this](Duration time) { pause(time); });
   session_->renew_epoch();
-  const TargetTable* const found = session_->find(table);
+  const SourceTable* const found = session_->find(table);
   if (found == nullptr) return {.name = table, .problem = "it is held, is being copied, or was dropped"};
   const auto paced = [&](std::uint64_t scanned, std::uint64_t compared) {
     update(request, [&](api::VerificationInfo& info) {

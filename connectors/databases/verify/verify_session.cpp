@@ -22,7 +22,7 @@ std::uint64_t next_mark(const ChangeWatch& watch) {
 }  // namespace
 
 VerifySession::VerifySession(const VerifyLinks& links, const StopSignal& stop, Pause pause)
-    : links_(links), pause_(std::move(pause)), source_(links.source(stop)), target_(links.target(stop)), server_(links.mailbox.server()) {}
+    : links_(links), pause_(std::move(pause)), source_{links.source(stop)}, target_(links.target(stop)), server_(links.mailbox.server()) {}
 
 void VerifySession::wait_until(const std::function<bool()>& condition) const {
   constexpr Duration kLongestPause{250};
@@ -39,29 +39,23 @@ std::uint64_t VerifySession::synchronize() {
 }
 
 void VerifySession::begin_epoch(Purpose purpose) {
-  const auto await_target = [&] {
-    const std::string query = "SELECT 1 FROM weir_markers WHERE lane = '" + mark_lane(links_.watch) + "' AND number >= ";
-    wait_until([&, number = std::to_string(synchronize())] { return !this->query(Side::Target, query + number).empty(); });
-  };
-  source_->end_snapshot();
+  const auto await_target = [&] { wait_until([&, number = synchronize()] { return target_->has_mark(mark_lane(links_.watch), number); }); };
+  source_.reader->end_snapshot();
   target_->end_snapshot();
   if (!began_) await_target();  // until then the catalog may lack tables
   read_catalog();
   watched_.clear();
-  for (const auto& [id, table] : tables_) watched_[id] = table.source.version;
-  links_.watch.start(mapped(tables_, [](const auto& entry) { return entry.second.source.definition; }));
+  for (const auto& [id, table] : tables_) watched_[id] = table.version;
+  links_.watch.start(mapped(tables_, [](const auto& entry) { return entry.second.definition; }));
   await_target();
   target_->begin_snapshot();
-  source_->begin_snapshot();
+  source_.reader->begin_snapshot();
   synchronize();
-  changed_ = links_.watch.changed_rows();
+  for (auto& [id, rows] : changed_) rows.clear();
+  for (auto& [id, rows] : links_.watch.changed_rows()) changed_[id] = std::move(rows);
   if (purpose == Purpose::Compare) links_.watch.ignore_rows();
   read_catalog();
-  held_.clear();
-  if (target_->has(OptionalTable::Backlog)) {
-    for (const auto& row : query(Side::Target, "SELECT source_table FROM weir_mirror_backlog WHERE place = 0"))
-      held_.insert(std::stoull(row[0].value()));
-  }
+  held_ = target_->held_tables();
   began_ = std::chrono::steady_clock::now();
 }
 
@@ -71,36 +65,30 @@ void VerifySession::renew_epoch() {
 }
 
 void VerifySession::read_catalog() {
-  const std::string checksum = query(Side::Target, "SELECT SUM(checksum) FROM weir_mirror").at(0).at(0).value_or("0");
-  if (checksum == catalog_checksum_) return;
   tables_.clear();
-  for (const auto& row : query(Side::Target, "SELECT id, entry FROM weir_mirror")) {
-    TargetTable table = table_of_entry(std::stoull(row[0].value()), row[1].value());
-    const TableDefinition& source = table.source.definition;
-    const bool is_complete = table.status == TargetTable::Status::Live && !table.has_ended && !table.is_incomplete;
-    if (is_complete && links_.is_own(source)) tables_[source.id()] = std::move(table);
+  for (const SourceTable& table : target_->tables()) {
+    if (links_.is_own(table.definition)) tables_[table.definition.id()] = table;
   }
-  catalog_checksum_ = checksum;
 }
 
-const TargetTable* VerifySession::find(const std::string& table) const {
+const SourceTable* VerifySession::find(const std::string& table) const {
   const auto found = tables_.find(table);
-  return found == tables_.end() || held_.contains(found->second.source.id) ? nullptr : &found->second;
+  return found == tables_.end() || held_.contains(found->second.id) ? nullptr : &found->second;
 }
 
 std::vector<std::string> VerifySession::children_of(const std::string& table) const {
   std::vector<std::string> children;
   for (const auto& [id, child] : tables_) {
-    if (std::ranges::count(child.source.definition.cascades, table, &UnloggedCascade::parent) > 0) children.push_back(id);
+    if (std::ranges::count(child.definition.cascades, table, &UnloggedCascade::parent) > 0) children.push_back(id);
   }
   return children;
 }
 
-void VerifySession::require_undisturbed(const TargetTable& table) const {
-  const std::string id = table.source.definition.id();
-  const TargetTable* const current = find(id);
-  if (current == nullptr || current->source.version != table.source.version || !watched_.contains(id) ||
-      watched_.at(id) != table.source.version || links_.watch.is_disturbed(id))
+void VerifySession::require_undisturbed(const SourceTable& table) const {
+  const std::string id = table.definition.id();
+  const SourceTable* const current = find(id);
+  if (current == nullptr || current->version != table.version || !watched_.contains(id) || watched_.at(id) != table.version ||
+      links_.watch.is_disturbed(id))
     throw TableDisturbed("it was altered, truncated or rewritten during each attempt");
 }
 
@@ -108,16 +96,6 @@ void VerifySession::repair(std::vector<ChangeWatch::Repair> repairs) {
   links_.watch.repair(std::move(repairs));
   links_.wake();
   wait_until([&] { return !links_.watch.has_repairs(); });
-}
-
-TargetDatabase::Rows VerifySession::query(Side side, const std::string& sql) {
-  constexpr std::size_t kValueOverheadBytes = 6;  // of the protocols, roughly
-  TargetDatabase::Rows rows = reader(side).run(sql);
-  transferred_bytes_ += sql.size();
-  for (const auto& row : rows) {
-    for (const auto& value : row) transferred_bytes_ += kValueOverheadBytes + (value ? value->size() : 0);
-  }
-  return rows;
 }
 
 }  // namespace weir::databases

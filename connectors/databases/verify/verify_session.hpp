@@ -12,27 +12,21 @@
 #include <chrono>
 
 #include <weir/connectors/change_watch.hpp>
+#include <weir/connectors/compared_table.hpp>
 #include <weir/connectors/reader_mailbox.hpp>
 #include <weir/connectors/source_options.hpp>
-#include <weir/connectors/target_catalog.hpp>
 
 namespace weir::databases {
 
 /// How a verification reaches its mirror.
 struct VerifyLinks {
   ConnectReader source;  // to the server whose log is read
-  ConnectReader target;
+  ConnectVerifiedTarget target;
   /// Whether a table in the target's catalog, which several mirrors may share, has a source table of this one.
   std::function<bool(const TableDefinition& source)> is_own;
   ReaderMailbox& mailbox;
   ChangeWatch& watch;
   std::function<void()> wake;  // the source's task
-};
-
-/// A table has changed as a whole while it was compared.
-class TableDisturbed : public Failure {
- public:
-  using Failure::Failure;
 };
 
 class VerifySession {
@@ -52,22 +46,22 @@ class VerifySession {
   void renew_epoch();
 
   /// In the target's snapshot. Null unless the table is complete and not held.
-  const TargetTable* find(const std::string& table) const;
+  const SourceTable* find(const std::string& table) const;
   /// The tables that have a cascading foreign key to it.
   std::vector<std::string> children_of(const std::string& table) const;
+  /// The reference stays valid, and has the rows of the current epoch.
   const ChangeWatch::Identities& changed_rows(const std::string& table) { return changed_[table]; }
   /// Throws TableDisturbed if the stream has shown by now that the snapshots cannot be compared.
-  void require_undisturbed(const TargetTable& table) const;
+  void require_undisturbed(const SourceTable& table) const;
   /// Sends a Mark, and waits until the source emits it.
   std::uint64_t synchronize();
   /// Returns when the source has emitted them.
   void repair(std::vector<ChangeWatch::Repair> repairs);
 
-  enum class Side : std::uint8_t { Source, Target };
-  DatabaseReader& reader(Side side) const { return side == Side::Source ? *source_ : *target_; }
-  TargetDatabase::Rows query(Side side, const std::string& sql);
+  MeteredReader& source() { return source_; }
+  VerifiedTarget& target() { return *target_; }
   /// Since the last call.
-  std::uint64_t take_transferred_bytes() { return std::exchange(transferred_bytes_, 0); }
+  std::uint64_t take_transferred_bytes() { return std::exchange(source_.bytes, 0) + target_->take_transferred_bytes(); }
 
  private:
   void read_catalog();
@@ -75,13 +69,11 @@ class VerifySession {
 
   const VerifyLinks& links_;
   const Pause pause_;
-  const std::unique_ptr<DatabaseReader> source_;
-  std::unique_ptr<DatabaseReader> target_;
+  MeteredReader source_;
+  const std::unique_ptr<VerifiedTarget> target_;
   const std::string server_;
-  std::uint64_t transferred_bytes_ = 0;
 
-  std::string catalog_checksum_;
-  std::map<std::string, TargetTable> tables_;  // by the IDs of their source tables
+  std::map<std::string, SourceTable> tables_;  // by their IDs in the stream
   std::set<SchemaVersion> held_;
   std::map<std::string, SchemaVersion> watched_;  // the versions that the watch was given
   std::map<std::string, ChangeWatch::Identities> changed_;

@@ -1,7 +1,11 @@
 #include <weir/kafka/kafka_mirror.hpp>
 
+#include <weir/base/error_codes.hpp>
+#include <weir/base/mapped.hpp>
+#include <weir/connectors/task_keeper.hpp>
 #include <weir/kafka/mirror_messages.hpp>
 #include <weir/kafka/new_topic.hpp>
+#include <weir/kafka/topic_rules.hpp>
 
 namespace weir {
 namespace {
@@ -9,8 +13,8 @@ namespace {
 /// Applies the policy and creates topics before another publisher sends the messages.
 class MirrorTopicPublisher final : public Publisher {
  public:
-  MirrorTopicPublisher(KafkaMirror options, std::shared_ptr<databases::SchemaChangeLog> log, std::unique_ptr<Publisher> messages)
-      : options_(std::move(options)), log_(std::move(log)), messages_(std::move(messages)) {}
+  MirrorTopicPublisher(KafkaMirror options, databases::MirrorLinks links, std::unique_ptr<Publisher> messages)
+      : options_(std::move(options)), links_(std::move(links)), messages_(std::move(messages)) {}
 
   std::uint64_t publish(const Parcel& parcel) override {
     std::vector<databases::SchemaChange> changes;
@@ -24,15 +28,16 @@ class MirrorTopicPublisher final : public Publisher {
       topics[headers.topic] = topic_of_table(headers);
     }
     if (!changes.empty() && !has_reached(parcel.lane, parcel.after + 1)) {
-      for (const databases::SchemaChange& change : changes) log_->admit(change, log_->behavior());
-      topics[options_.prefix] = {options_.prefix, 1, options_.replicas, {{"cleanup.policy", "delete"}, {"retention.ms", "-1"}}};
-      create(topics);
+      for (const databases::SchemaChange& change : changes) links_.log->admit(change, links_.log->behavior());
+      const bool creates_mirror = changes.front().version == links_.board->mirror();
+      create(topics, MirrorPolicy{.table_errors = options_.table_errors}.holds_failed_tables(creates_mirror));
     }
     const std::uint64_t marker = messages_->publish(parcel);
-    if (marker >= parcel.number) log_->published(changes, SchemaChangeBehavior::Lenient);  // topics always keep their data
+    if (marker >= parcel.number) links_.log->published(changes, SchemaChangeBehavior::Lenient);  // topics always keep their data
     return marker;
   }
 
+  std::vector<Refusal> take_refusals() override { return messages_->take_refusals(); }
   bool has_reached(const std::string& lane, std::uint64_t number) override { return messages_->has_reached(lane, number); }
   std::string peer() const override { return messages_->peer(); }
 
@@ -44,17 +49,30 @@ class MirrorTopicPublisher final : public Publisher {
     return topic;
   }
 
-  void create(const std::map<std::string, kafka::NewTopic>& topics) const {
+  /// If the user may not have the topic of a table that may be held, its messages are refused later.
+  void create(const std::map<std::string, kafka::NewTopic>& topics, bool holds_tables) const {
     KafkaClient client(KafkaClient::Role::Writer, options_.cluster, {{"allow.auto.create.topics", "false"}});
-    for (const auto& [name, topic] : topics) {
-      if (kafka::has_topic(client, name)) continue;
+    const auto require = [&](const kafka::NewTopic& topic) {
+      if (kafka::has_topic(client, topic.name)) return;
       if (const Result<void> created = kafka::create_topic(client, topic); !created)
-        throw Failure(peer() + ": topic '" + name + "' cannot be created: " + created.error().message);
+        throw Failure(created.error().with_context(peer() + ": topic '" + topic.name + "' cannot be created: "));
+    };
+    require({options_.prefix, 1, options_.replicas, {{"cleanup.policy", "delete"}, {"retention.ms", "-1"}}});
+    for (const auto& [name, topic] : topics) {
+      try {
+        require(topic);
+      } catch (const Failure& failure) {
+        if (!holds_tables || !failure.is(error_codes::kAccessDenied)) throw;
+      }
     }
+    if (options_.table_errors == TableErrors::Fail) return;
+    std::vector<std::string> required = holds_tables ? std::vector<std::string>() : map_keys(topics);
+    required.push_back(options_.prefix);
+    require_right_to_write(options_.cluster, required);
   }
 
   const KafkaMirror options_;
-  const std::shared_ptr<databases::SchemaChangeLog> log_;
+  const databases::MirrorLinks links_;
   const std::unique_ptr<Publisher> messages_;
 };
 
@@ -63,24 +81,31 @@ class MirrorTopicPublisher final : public Publisher {
 databases::MirrorWriterPtr KafkaMirror::writer() const {
   if (!kafka::is_topic_prefix(prefix))
     throw PermanentFailure("Kafka: .prefix must have 1 to 120 letters, digits, dots, hyphens and underscores");
-  const KafkaTopic topics{.brokers = cluster.brokers,
-                          .topic = prefix,
-                          .compression = compression,
-                          .security = cluster.security,
-                          .markers = markers,
-                          .buffer_bytes = buffer_bytes,
-                          .settings = cluster.settings,
-                          .transactional_prefix = transactional_prefix,
-                          .topic_field = "table"};
-  const auto log = std::make_shared<databases::SchemaChangeLog>(schema_changes);
+  KafkaTopic topics{.brokers = cluster.brokers,
+                    .topic = prefix,
+                    .compression = compression,
+                    .security = cluster.security,
+                    .markers = markers,
+                    .buffer_bytes = buffer_bytes,
+                    .settings = cluster.settings,
+                    .transactional_prefix = transactional_prefix,
+                    .topic_field = "table"};
+  if (table_errors != TableErrors::Fail) topics.errors.rows = BadRows::Collect;
+  const databases::MirrorLinks links(schema_changes);
   StagingOptions staging = topics.publishing();
+  if (table_errors != TableErrors::Fail) {
+    staging.describe = [](std::string_view rows, const std::string& layout) {
+      return std::string(staged_message_at(rows, 0, layout).topic);
+    };
+  }
   staging.encode = [messages = kafka::MirrorMessages(prefix, format)](std::string& rows, const void* record) mutable {
     messages.stage(rows, *static_cast<const databases::MirroredChange*>(record));
   };
-  staging.connect = [options = *this, log, connect = staging.connect](const PublisherContext& context) {
-    return std::make_unique<MirrorTopicPublisher>(options, log, connect(context));
+  staging.connect = [options = *this, links, connect = staging.connect](const PublisherContext& context) {
+    return std::make_unique<MirrorTopicPublisher>(options, links, connect(context));
   };
-  return make_mirror_writer(std::move(staging), log);
+  const databases::TaskKeeperOptions keeping{.policy = {.invalid_values = invalid_values}, .refusal_text = kafka::topic_suffix};
+  return databases::make_mirror_writer({std::move(staging), links, databases::task_keeper(keeping)});
 }
 
 }  // namespace weir

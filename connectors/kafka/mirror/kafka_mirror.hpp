@@ -7,6 +7,7 @@
 #pragma once
 
 #include <weir/connectors/mirror_writer.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/kafka/kafka_topic.hpp>
 
 namespace weir {
@@ -31,6 +32,8 @@ struct KafkaMirror {
   std::string markers = "weir-markers";
   std::string transactional_prefix = "weir-";
   std::size_t buffer_bytes = kStagedBytes;
+  InvalidValues invalid_values = InvalidValues::DeadLetter;  // for a message that is too large; Null is treated as DeadLetter
+  TableErrors table_errors = TableErrors::Auto;
 
   static std::string commit_group() { return {}; }
   template <std::same_as<DatabaseChange> T>
@@ -38,6 +41,7 @@ struct KafkaMirror {
     return writer();
   }
   databases::MirrorWriterPtr writer() const;
+  MirrorSourceOptions source_options() const { return {.table_errors = table_errors, .copy_wait = kMirrorCopyWait}; }
 };
 
 }  // namespace weir

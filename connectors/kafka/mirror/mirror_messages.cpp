@@ -28,10 +28,6 @@ std::string topic_part(const std::string& name) {
   return "." + (part == name ? part : databases::hashed_name(part, name));
 }
 
-std::string topic_suffix(const TableDefinition& table) {
-  return (table.schema.empty() ? "" : topic_part(table.schema)) + topic_part(table.name);
-}
-
 void append_json_value(std::string& out, databases::TypeKind kind, const PackedValue& value) {
   using enum databases::TypeKind;
   const std::string_view text = value.text;
@@ -99,6 +95,10 @@ void stage_first_partition(std::string& rows) {
 }
 
 }  // namespace
+
+std::string topic_suffix(const TableDefinition& table) {
+  return (table.schema.empty() ? "" : topic_part(table.schema)) + topic_part(table.name);
+}
 
 bool is_topic_prefix(std::string_view name) {
   constexpr std::size_t kLongestPrefix = 120;  // of 249 characters; the rest is for a schema and a table

@@ -10,6 +10,8 @@
 namespace weir::kafka {
 
 bool is_topic_prefix(std::string_view name);
+/// What follows the prefix in the name of the table's topic.
+std::string topic_suffix(const databases::TableDefinition& table);
 
 /// What the publisher needs to know of a message to the topic of schema changes. It travels in the message's headers.
 struct SchemaHeaders {

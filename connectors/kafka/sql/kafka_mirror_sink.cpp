@@ -14,7 +14,9 @@ extern "C" void weir_kafka_database_sink(const DatabaseWrite& write, MirrorFacto
                    .partitions = static_cast<std::int32_t>(options.integer("topic.partitions").value_or(-1)),
                    .replicas = static_cast<std::int32_t>(options.integer("topic.replication-factor").value_or(-1)),
                    .markers = options.required("sink.markers-topic"),
-                   .transactional_prefix = options.required("sink.transactional-id-prefix") + "-"};
+                   .transactional_prefix = options.required("sink.transactional-id-prefix") + "-",
+                   .invalid_values = options.is("sink.invalid-values", "fail") ? InvalidValues::Fail : InvalidValues::DeadLetter,
+                   .table_errors = write.policy.table_errors};
   if (!kafka::is_topic_prefix(sink.prefix))
     options.refuse("topic.prefix", "must have 1 to 120 letters, digits, dots, hyphens and underscores, unlike '" + sink.prefix + "'");
   const TableOptions settings = options.under("topic.config.");

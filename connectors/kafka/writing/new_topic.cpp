@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/kafka/library.hpp>
 
 namespace weir::kafka {
@@ -32,7 +33,8 @@ Result<void> create_topic(KafkaClient& client, const NewTopic& wanted) {
   const auto error = count == 1 ? rd_kafka_topic_result_error(results[0]) : RD_KAFKA_RESP_ERR_UNKNOWN;
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) {
     const char* words = count == 1 ? rd_kafka_topic_result_error_string(results[0]) : nullptr;  // they name the rule that was broken
-    return Error{words != nullptr ? words : rd_kafka_err2str(error)};
+    return Error{words != nullptr ? words : rd_kafka_err2str(error),
+                 error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? error_codes::kAccessDenied : ErrorCode()};
   }
   for (int waited = 0; waited < kCreationTimeoutMs && !has_topic(client, wanted.name); waited += kCreationPollMs)
     rd_kafka_poll(client.handle(), kCreationPollMs);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <weir/connectors/mirror_writer.hpp>
+#include <weir/connectors/source_options.hpp>
 #include <weir/lake/compactor.hpp>
 
 namespace weir {
@@ -21,6 +22,8 @@ struct IcebergMirror {
 
   static std::string commit_group() { return {}; }
   databases::MirrorWriterPtr writer() const;
+  /// For the source, so that it can verify the target.
+  MirrorSourceOptions source_options() const;
   template <std::same_as<DatabaseChange> T>
   std::unique_ptr<SinkWriter<T>> make() const {
     return writer();

@@ -56,7 +56,8 @@ MirrorCascades::MirrorCascades(MirrorNamespace& target, TableFolder& folder, con
     const std::string name(databases::take_value(rest).text);
     const databases::SchemaVersion version = databases::take_number(rest);
     const std::string_view changes = databases::take_value(rest).text;
-    if (const auto& source = target_.table(name).source(); source && source->version == version) target_.changes(name).recover(changes);
+    const auto& source = target_.table(name).source();
+    if (source && source->version == version && !target_.is_held(*source)) target_.changes(name).recover(changes);
   }
   folder_.remove(journal_);
 }

@@ -1,6 +1,9 @@
 #include <weir/lake/mirror_columns.hpp>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
 #include <set>
 
 #include <weir/base/hash.hpp>
@@ -57,6 +60,14 @@ std::string_view without_padding(std::string_view text, TypeKind kind) {
 template <class Stored, class Parsed>
 std::optional<Scalar> scalar_if(const Parsed& parsed) {
   return parsed ? std::optional<Scalar>(static_cast<Stored>(*parsed)) : std::nullopt;
+}
+
+std::string float_text(double number, std::uint32_t bits) {
+  if (!std::isfinite(number)) return std::isnan(number) ? "NaN" : number > 0 ? "Infinity" : "-Infinity";
+  std::array<char, 32> text{};
+  char* const end = text.data() + text.size();
+  return {text.data(),
+          (bits == 32 ? std::to_chars(text.data(), end, static_cast<float>(number)) : std::to_chars(text.data(), end, number)).ptr};
 }
 
 /// The source's columns as the table has them now. Those of another job are matched by name.
@@ -138,6 +149,28 @@ std::optional<Scalar> mirrored_value(std::string_view text, const databases::Col
   }
 }
 
+std::string unstorable_value(const databases::TableDefinition& source, const TableField& field, std::string_view text) {
+  constexpr std::size_t kShownBytes = 40;
+  const std::string shown = field.type == ParquetType::Text ? "invalid UTF-8" : "the value " + std::string(text.substr(0, kShownBytes));
+  return "the column " + source.id() + "." + field.name + " has " + shown + ", which Iceberg's type " +
+         table_type(LakeFormat::Iceberg, field) + " cannot store";
+}
+
+std::string source_text(const Scalar& value, const databases::ColumnType& type, const TableField& field) {
+  if (const auto* text = std::get_if<std::string>(&value)) return *text;
+  if (const auto* real = std::get_if<double>(&value)) return float_text(*real, type.size);
+  const Int128 number = std::get<Int128>(value);
+  if (field.type == ParquetType::Boolean) return number != 0 ? "t" : "f";
+  if (field.type == ParquetType::Date) return to_text(Date{static_cast<std::int32_t>(number)});
+  if (field.type == ParquetType::Timestamp) {
+    const Timestamp time = Timestamp::from_nanos(number * field.unit_ns);
+    return to_text(time.date()) + " " + to_text(time.time_of_day());
+  }
+  std::string text;
+  append_decimal(text, {number, field.type == ParquetType::Decimal ? field.digits.scale : 0});
+  return text;
+}
+
 void append_scalar(ParquetColumn& column, const ParquetField& field, const Scalar& value) {
   if (value.index() == 0) return column.add_null(field);
   column.nulls.push_back(0);
@@ -147,14 +180,15 @@ void append_scalar(ParquetColumn& column, const ParquetField& field, const Scala
 }
 
 std::optional<TableAlteration> mirror_alteration(const TableDescription& table, const databases::SchemaEvent& event,
-                                                 SchemaChangeBehavior behavior) {
+                                                 SchemaChangeBehavior behavior, TruncatedRows truncated_rows) {
   using enum ColumnChange::Kind;
   const databases::TableDefinition& source = event.table.definition;
   const databases::TableDefinition previous = previous_definition(table, event.table);
   if (!has_same_key(previous, source)) return std::nullopt;
   const bool keeps = behavior != SchemaChangeBehavior::Evolve;
   TableAlteration alteration{.set_properties = {{kMirrorSource, source_property(event.table)}}};
-  if (keeps && event.action == DatabaseAction::Truncate) alteration.set_properties[kMirrorKeeps] = "data";
+  if (keeps && event.action == DatabaseAction::Truncate && (event.is_partial || truncated_rows == TruncatedRows::Keep))
+    alteration.set_properties[kMirrorKeeps] = "data";
 
   std::vector<ColumnChange> last;  // they take names that the other changes free
   std::set<std::string> matched;

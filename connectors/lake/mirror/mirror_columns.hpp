@@ -24,10 +24,14 @@ TableDefinition mirrored_table(const databases::TableDefinition& source);
 
 /// Returns nothing if the field cannot hold the value.
 std::optional<Scalar> mirrored_value(std::string_view text, const databases::ColumnType& type, const TableField& field);
+/// The message for such a value.
+std::string unstorable_value(const databases::TableDefinition& source, const TableField& field, std::string_view text);
+/// The inverse of mirrored_value(), except for padding. The value is not NULL.
+std::string source_text(const Scalar& value, const databases::ColumnType& type, const TableField& field);
 void append_scalar(ParquetColumn& column, const ParquetField& field, const Scalar& value);
 
 /// Returns how a table follows an event, or nothing if Iceberg cannot evolve it that way.
 std::optional<TableAlteration> mirror_alteration(const TableDescription& table, const databases::SchemaEvent& event,
-                                                 SchemaChangeBehavior behavior);
+                                                 SchemaChangeBehavior behavior, TruncatedRows truncated_rows);
 
 }  // namespace weir::lake

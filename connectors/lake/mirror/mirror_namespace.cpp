@@ -37,8 +37,12 @@ void refuse_foreign_change() {
       "without its state to copy the source again");
 }
 
-MirrorNamespace::MirrorNamespace(IcebergMirror options, const PublisherContext& context)
-    : options_(std::move(options)), stop_(context.stop), sink_(context.sink), catalog_(open_iceberg_catalog(options_.catalog, stop_)) {}
+MirrorNamespace::MirrorNamespace(IcebergMirror options, const PublisherContext& context, const HeldTables& holds)
+    : options_(std::move(options)),
+      holds_(holds),
+      stop_(context.stop),
+      sink_(context.sink),
+      catalog_(open_iceberg_catalog(options_.catalog, stop_)) {}
 
 MirrorNamespace::~MirrorNamespace() = default;
 
@@ -56,6 +60,15 @@ TableChanges& MirrorNamespace::changes(const std::string& name) {
   return changes_.try_emplace(name, table(name), options_.policy.invalid_values, sink_).first->second;
 }
 
+const databases::SourceTable* MirrorNamespace::loaded_source(const std::string& name) const {
+  const auto found = tables_.find(name);
+  return found != tables_.end() && found->second.source() ? &*found->second.source() : nullptr;
+}
+
+bool MirrorNamespace::is_held(const databases::SourceTable& source) const {
+  return std::ranges::any_of(holds_, [&](const auto& entry) { return entry.second.table == source.id; });
+}
+
 std::vector<std::string> MirrorNamespace::changed_tables() const { return map_keys(changes_); }
 
 const std::vector<std::string>& MirrorNamespace::children_of(const databases::TableDefinition& parent) {
@@ -68,7 +81,7 @@ const std::vector<std::string>& MirrorNamespace::children_of(const databases::Ta
     }
   }
   for (const auto& [name, child] : tables_) {
-    if (!child.source() || keyword_property(child.description().properties, kMirrorKeeps) == "table") continue;
+    if (!child.source() || is_held(*child.source()) || keyword_property(child.description().properties, kMirrorKeeps) == "table") continue;
     const databases::TableDefinition& source = child.source()->definition;
     const bool refers = std::ranges::count(source.cascades, entry->first, &databases::UnloggedCascade::parent) > 0;
     if (refers && source.database == parent.database && mirrored_name(source) == name) entry->second.push_back(name);
@@ -132,7 +145,7 @@ void MirrorNamespace::evolve(const databases::SchemaEvent& event, SchemaChangeBe
   MirrorTable& target = table(name);
   if (!event.before) require_replaceable(target, event.table.definition);
   else if (!mirrors(name, event.table)) refuse_foreign_change();
-  const auto alteration = mirror_alteration(target.description(), event, behavior);
+  const auto alteration = mirror_alteration(target.description(), event, behavior, options_.policy.truncated_rows);
   const bool has_kept_data = keeps_data(target) || (alteration && alteration->set_properties.contains(kMirrorKeeps));
   if (alteration && !(starts_anew(event) && has_kept_data)) return target.alter(*alteration);
   if (is_restated(event)) refuse_foreign_change();
@@ -147,10 +160,13 @@ void MirrorNamespace::rewrite_rows(const databases::SchemaEvent& event, const Ch
   const std::string retired = retired_name(name, event.table.version);
   MirrorTable& old = table(retired);
   const bool discards = behavior == SchemaChangeBehavior::Evolve;
-  const bool empties = starts_anew(event) || (event.action == DatabaseAction::Truncate && discards);
+  const bool truncates = event.action == DatabaseAction::Truncate;
+  const bool archives = truncates && !discards && !event.is_partial && options_.policy.truncated_rows == TruncatedRows::Archive;
+  const bool empties = starts_anew(event) || (truncates && discards) || archives;
   const bool keeps_rows = !empties && !needs_copy(event.before->definition, source);
   const auto has_backfill = [&](const auto& column) { return column.backfill && !find_column(event.before->definition, column); };
   if (!table(name).has(position)) {
+    if (archives && !table(name).is_empty()) copy_table(table(name), old);
     if (empties) changes(name).clear(position);
     if (keeps_rows && (old.exists() || std::ranges::any_of(source.columns, has_backfill)))
       changes(name).refill(old.exists() ? old : table(name), event.before->definition, position);
@@ -158,7 +174,8 @@ void MirrorNamespace::rewrite_rows(const databases::SchemaEvent& event, const Ch
   if (old.exists()) {
     const bool is_redundant = keeps_rows && event.describe().kind != databases::SchemaChange::Kind::Destructive;
     if (!keeps_data(old) && (discards || is_redundant)) drop(retired);
-    else warn(sink_, "the table " + name + " was replaced, and its previous contents are in " + retired);
+    else
+      warn(sink_, "the table " + name + (archives ? " was truncated" : " was replaced") + ", and its previous contents are in " + retired);
   }
   forget(retired);
 }

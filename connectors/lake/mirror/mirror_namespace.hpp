@@ -3,6 +3,7 @@
 #pragma once
 
 #include <weir/lake/iceberg_mirror.hpp>
+#include <weir/lake/progress_records.hpp>
 #include <weir/lake/table_changes.hpp>
 
 namespace weir::lake {
@@ -11,7 +12,8 @@ class IcebergCatalog;
 
 class MirrorNamespace {
  public:
-  MirrorNamespace(IcebergMirror options, const PublisherContext& context);
+  /// Borrows the holds.
+  MirrorNamespace(IcebergMirror options, const PublisherContext& context, const HeldTables& holds);
   ~MirrorNamespace();
   MirrorNamespace(const MirrorNamespace&) = delete;
   MirrorNamespace& operator=(const MirrorNamespace&) = delete;
@@ -20,10 +22,13 @@ class MirrorNamespace {
   MirrorTable& table(const std::string& name);
   TableChanges& changes(const std::string& name);
   std::vector<std::string> changed_tables() const;
-  /// The tables that have a foreign key with unlogged cascades to a table.
+  /// The tables that have a foreign key with unlogged cascades to a table, unless they are held.
   const std::vector<std::string>& children_of(const databases::TableDefinition& parent);
   /// The table that was accessed last, for messages.
   const std::string& last_table() const { return last_table_; }
+  /// Null unless the table is loaded and mirrored. This may be called after an exception.
+  const databases::SourceTable* loaded_source(const std::string& name) const;
+  bool is_held(const databases::SourceTable& source) const;
 
   /// All changes must be committed.
   void apply(const databases::SchemaEvent& event, const ChangePosition& position, SchemaChangeBehavior behavior);
@@ -40,6 +45,7 @@ class MirrorNamespace {
   void forget(const std::string& name);
 
   const IcebergMirror options_;
+  const HeldTables& holds_;
   const StopSignal& stop_;
   const std::string sink_;
   const std::unique_ptr<IcebergCatalog> catalog_;

@@ -81,13 +81,22 @@ void MirrorTable::mark(const ChangePosition& position) {
   if (has(position)) return;
   TableAlteration alteration{.set_properties = {{prefix + position.writer, std::to_string(position.number)}}};
   for (const std::string& name : obsolete_markers({{position.writer, 0}})) alteration.removed_properties.push_back(prefix + name);
+  alter_unless([&] { return has(position); }, alteration);
+  table_.markers[position.writer] = position.number;
+}
+
+void MirrorTable::set_properties(const TableAlteration& alteration) {
+  load();
+  alter_unless([] { return false; }, alteration);
+  load();
+}
+
+void MirrorTable::alter_unless(const std::function<bool()>& is_done, const TableAlteration& alteration) {
   constexpr Duration kLongestPause{500};
-  for (Duration pause{1}; !has(position) && log_->alter(alteration) != CommitOutcome::Committed;
-       pause = std::min(2 * pause, kLongestPause)) {
+  for (Duration pause{1}; !is_done() && log_->alter(alteration) != CommitOutcome::Committed; pause = std::min(2 * pause, kLongestPause)) {
     if (!stop_.sleep(pause)) throw Failure("the job is stopping");
     load();
   }
-  table_.markers[position.writer] = position.number;
 }
 
 void MirrorTable::fence(const FencingToken& token) {

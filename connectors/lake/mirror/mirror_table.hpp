@@ -33,6 +33,8 @@ class MirrorTable {
 
   void create(TableDefinition definition);
   void alter(const TableAlteration& alteration);
+  /// For a table that other mirrors alter too.
+  void set_properties(const TableAlteration& alteration);
   /// Stores a position without a snapshot.
   void mark(const ChangePosition& position);
   /// Does what job_fence.hpp describes, without a snapshot.
@@ -55,6 +57,7 @@ class MirrorTable {
   void load();
   TableScan& newest_scan();
   void retry(const std::function<CommitOutcome()>& attempt);
+  void alter_unless(const std::function<bool()>& is_done, const TableAlteration& alteration);
   std::vector<std::string> obsolete_markers(const Markers& current) const;
 
   const SinkOptions options_;

@@ -16,12 +16,6 @@ std::size_t place_in(const TableField& schema, const std::string& name) {
                          "' was dropped or renamed by another program; undo that, or start the job without its state");
 }
 
-std::string number_text(Scaled number) {
-  std::string text;
-  append_decimal(text, number);
-  return text;
-}
-
 }  // namespace
 
 std::string MirrorRow::packed(const std::vector<std::uint32_t>& columns) const {
@@ -40,12 +34,9 @@ TableChanges::TableChanges(MirrorTable& table, InvalidValues invalid_values, std
 }
 
 Scalar TableChanges::value_of(std::string_view text, std::size_t column) {
-  constexpr std::size_t kShownBytes = 40;
   const TableField& field = columns_.children[column];
   if (auto value = mirrored_value(text, source_.columns[column].type, field)) return *std::move(value);
-  const std::string shown = field.type == ParquetType::Text ? "invalid UTF-8" : "the value " + std::string(text.substr(0, kShownBytes));
-  const std::string problem = "the column " + source_.id() + "." + field.name + " has " + shown + ", which Iceberg's type " +
-                              table_type(LakeFormat::Iceberg, field) + " cannot store";
+  const std::string problem = unstorable_value(source_, field, text);
   if (std::ranges::count(source_.key, column) > 0) throw PermanentFailure(problem + "; it is part of the key, so exclude the table");
   if (invalid_values_ != InvalidValues::Null) throw PermanentFailure(problem + "; to write NULL, set 'sink.invalid-values' = 'null'");
   if (warned_.insert(column).second) warn(sink_, problem + "; such values are written as NULL");
@@ -255,8 +246,7 @@ void TableChanges::refill(MirrorTable& from, const databases::TableDefinition& b
     const bool converts = (old_field.type == ParquetType::Integer || old_field.type == ParquetType::Decimal) && &from != &table_;
     for (const std::uint32_t row : live) {
       if (rows.children[old].nulls[row] != 0) filled.add_null(field);
-      else if (converts)
-        append_scalar(filled, field, value_of(number_text({rows.children[old].integers[row], old_field.digits.scale}), index));
+      else if (converts) append_scalar(filled, field, value_of(source_text(scalar_at(rows.children[old], row), {}, old_field), index));
       else filled.add(rows.children[old], row);
     }
   };

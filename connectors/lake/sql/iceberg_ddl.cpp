@@ -146,6 +146,13 @@ class IcebergDdl final : public CatalogWriter {
   const std::unique_ptr<lake::IcebergCatalog> catalog_;
 };
 
+IcebergMirror iceberg_mirror_of(const DatabaseWrite& write) {
+  IcebergMirror sink{iceberg_catalog_properties(write.connection), iceberg_namespace(write.connection, write.database), write.policy,
+                     lake_table_properties(write.options)};
+  if (write.options.enabled("auto-compaction")) sink.compaction.emplace();
+  return sink;
+}
+
 }  // namespace
 
 extern "C" void weir_lake_catalog(const TableCatalog& catalog, std::unique_ptr<CatalogReader>& reader) {
@@ -157,10 +164,11 @@ extern "C" void weir_lake_catalog(const TableCatalog& catalog, std::unique_ptr<C
 }
 
 extern "C" void weir_lake_database_sink(const DatabaseWrite& write, MirrorFactory& factory) {
-  IcebergMirror sink{iceberg_catalog_properties(write.connection), iceberg_namespace(write.connection, write.database), write.policy,
-                     lake_table_properties(write.options)};
-  if (write.options.enabled("auto-compaction")) sink.compaction.emplace();
-  factory = [sink] { return sink.writer(); };
+  factory = [sink = iceberg_mirror_of(write)] { return sink.writer(); };
+}
+
+extern "C" void weir_lake_database_target(const DatabaseWrite& write, MirrorSourceOptions& options) {
+  options = iceberg_mirror_of(write).source_options();
 }
 
 }  // namespace weir::rows

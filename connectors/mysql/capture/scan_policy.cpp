@@ -5,6 +5,7 @@
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/connector_terms.hpp>
+#include <weir/connectors/scan_fault.hpp>
 #include <weir/connectors/table_difference.hpp>
 #include <weir/mysql/copy_order.hpp>
 #include <weir/mysql/server_zone.hpp>
@@ -34,8 +35,9 @@ TableDefinition scanned_columns(const TrackedTable& table, const Scan& scan) {
   return scanned;
 }
 
-[[noreturn]] void refuse_stale_rows(const std::string& cause) {
-  throw PermanentFailure(cause + "; to continue with rows that may differ from the table, set 'scan.unlogged-changes' = 'warn'");
+[[noreturn]] void refuse_stale_rows(const Scan& scan, const std::string& cause) {
+  throw PermanentFailure(cause + "; to continue with rows that may differ from the table, set 'scan.unlogged-changes' = 'warn'",
+                         databases::of_table(scan.name));
 }
 
 std::string column_title(const std::string& column, const TableName& table) {
@@ -105,8 +107,10 @@ void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, cons
     const auto* old = column_named(before, name);
     const auto* now = column_named(after, name);
     const std::string title = column_title(name, table.name);
-    if (now == nullptr && old != nullptr)
-      throw PermanentFailure(title + " was dropped; " + term::kRemoveColumn.text() + ", and resume the job", term::kRemoveColumn);
+    if (now == nullptr && old != nullptr) {
+      throw PermanentFailure(title + " was dropped; " + term::kRemoveColumn.text() + ", and resume the job",
+                             databases::of_table(scan.name, name, term::kRemoveColumn));
+    }
     if (now == nullptr) {
       session_.capture.warn_once(title + " does not exist, and is NULL until it is added");
       continue;
@@ -137,7 +141,7 @@ void ScanPolicy::check_zone(const TrackedTable& table, const Scan& scan, const S
   const std::string text = mismatch->text + "; set 'server-time-zone' to the zone in which to read " + column_title(*converted, table.name);
   if (progress.has_rows() && !progress.definition.empty()) session_.capture.warn_once(text + ", and start over if that changes its values");
   else if (mismatch->is_server_utc) session_.capture.warn_once(text);
-  else throw PermanentFailure(text);
+  else throw PermanentFailure(text, databases::of_table(scan.name, *converted));
 }
 
 void ScanPolicy::warn_of_limits(const TrackedTable& table, const Scan& scan) {
@@ -149,7 +153,7 @@ void ScanPolicy::warn_of_limits(const TrackedTable& table, const Scan& scan) {
     if (!scan.is_mirror && table.scans.at(scan.name).keeps_rows && session_.can_follow(table.name, key)) continue;
     const std::string text = "table '" + table.name.text() + "' has a cascading foreign key to '" + key.parent.text() +
                              "'; the server does not log cascaded changes, so the job will miss them";
-    if (scan.refuses_stale_rows) refuse_stale_rows(text);
+    if (scan.refuses_stale_rows) refuse_stale_rows(scan, text);
     session_.capture.warn_once(text);
   }
   for (const Column& column : table.schema.columns) {
@@ -211,7 +215,7 @@ void ScanPolicy::on_rename(TrackedTable& from, TrackedTable& to) {
     if (!was_read || is_kept) continue;
     if (!scan.is_mirror) {
       const bool is_stale = !is_shadow_table(to.name.table) && old->second.has_rows();
-      if (is_stale && scan.refuses_stale_rows) refuse_stale_rows("table '" + from.name.text() + "' was renamed");
+      if (is_stale && scan.refuses_stale_rows) refuse_stale_rows(scan, "table '" + from.name.text() + "' was renamed");
       if (is_stale) old->second.has_stale_rows = true;
       report_unlogged("table '" + from.name.text() + "' was renamed to '" + to.name.text() +
                       "'; the rows that were read stay in the results, and a table that takes its name is read without a snapshot");
@@ -320,7 +324,7 @@ void ScanPolicy::report_deleted_rows(const TableName& name, const Scan& scan, Sc
   const std::string text = "table '" + name.text() + "' " + event;
   if (session_.options.unlogged == MySqlUnlogged::Fail)
     throw PermanentFailure(text + "; to continue with the rows that were read, set .unlogged = MySqlUnlogged::Warn; or start over");
-  if (scan.refuses_stale_rows) refuse_stale_rows(text);
+  if (scan.refuses_stale_rows) refuse_stale_rows(scan, text);
   progress.has_stale_rows = true;
   report_unlogged(text + "; the rows that were read stay in the results");
 }

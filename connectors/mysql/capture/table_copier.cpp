@@ -47,6 +47,7 @@ void TableCopier::choose_table() {
   const Scan* scan = nullptr;
   std::pair<bool, std::size_t> best_rank{true, SIZE_MAX};
   for (const auto& [key, table] : session_.state.tables) {
+    if (scan != nullptr && scan->is_mirror && best_rank.second == 0) break;  // a mirror has no scan that ranks higher
     for (const auto& [name, progress] : table.scans) {
       if (!table.is_known || !progress.is_copying) continue;
       Ancestors ancestors = session_.ancestors(table);

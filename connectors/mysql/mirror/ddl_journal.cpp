@@ -54,6 +54,7 @@ void DdlJournal::complete(const std::set<databases::SchemaVersion>& retried) {
   // The table, column, index or key exists already, or no longer.
   constexpr auto kSignsOfRepetition = std::to_array<unsigned>({1050, 1054, 1060, 1061, 1068, 1091, 1146});
   failures_.clear();
+  locked_.clear();
   for (const Tuple& row : server_.run("SELECT step, started, statement FROM weir_mirror_ddl ORDER BY step")) {
     JournalEntry entry = JournalEntry::parse(row[2].value());
     if (!entry.error.empty() && entry.table != 0 && !retried.contains(entry.table)) failures_.try_emplace(entry.table, entry.error);
@@ -62,18 +63,27 @@ void DdlJournal::complete(const std::set<databases::SchemaVersion>& retried) {
     const std::string removal = "DELETE FROM weir_mirror_ddl" + where + "; COMMIT";
     const bool is_ddl = !entry.text.starts_with("INSERT") && !entry.text.starts_with("UPDATE") && !entry.text.starts_with("DELETE");
     if (is_ddl) server_.run("UPDATE weir_mirror_ddl SET started = true" + where);
+    const auto record_failure = [&](const std::string& error, const char* started) {
+      entry.error = error;
+      server_.run(std::string("UPDATE weir_mirror_ddl SET started = ") + started + ", statement = " + entry.literal() + where);
+      if (entry.table == 0) throw PermanentFailure(error);
+      failures_[entry.table] = error;
+    };
     try {
       server_.run("BEGIN; " + entry.text + "; " + removal);
+    } catch (const databases::LockTimeout& timeout) {
+      if (entry.table == 0) throw;
+      server_.run("ROLLBACK");
+      record_failure(timeout.what(), row[1] != "0" ? "true" : "false");  // an earlier start may have completed it
+      locked_.insert(entry.table);
     } catch (const ServerError& error) {
       server_.run("ROLLBACK");
       if (row[1] != "0" && std::ranges::count(kSignsOfRepetition, error.code()) > 0) {
         server_.run(removal);
         continue;
       }
-      entry.error = std::string(error.what()) + "; remove the cause, or correct the statement in the table weir_mirror_ddl: " + entry.text;
-      server_.run("UPDATE weir_mirror_ddl SET started = false, statement = " + entry.literal() + where);
-      if (entry.table == 0) throw PermanentFailure(entry.error);
-      failures_[entry.table] = entry.error;
+      record_failure(std::string(error.what()) + "; remove the cause, or correct the statement in the table weir_mirror_ddl: " + entry.text,
+                     "false");
     }
   }
 }

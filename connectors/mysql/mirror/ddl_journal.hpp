@@ -27,10 +27,13 @@ class DdlJournal {
   void complete(const std::set<databases::SchemaVersion>& retried = {});
   /// As of the last complete().
   const std::map<databases::SchemaVersion, std::string>& failures() const { return failures_; }
+  /// Whether the last complete() has met a lock timeout on the table.
+  bool is_locked(databases::SchemaVersion table) const { return locked_.contains(table); }
 
  private:
   Connection& server_;
   std::map<databases::SchemaVersion, std::string> failures_;
+  std::set<databases::SchemaVersion> locked_;
 };
 
 }  // namespace weir::mysql

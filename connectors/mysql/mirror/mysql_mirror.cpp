@@ -19,8 +19,13 @@ MySqlServer without_database(MySqlServer server) {
   return server;
 }
 
+/// CREATE DATABASE waits for every locked table of a database that exists.
 Connection& with_created_database(Connection& server, const std::string& database) {
-  server.run("CREATE DATABASE IF NOT EXISTS " + quote_name(database) + " CHARACTER SET utf8mb4; USE " + quote_name(database));
+  try {
+    server.run("USE " + quote_name(database));
+  } catch (const ServerError&) {
+    server.run("CREATE DATABASE IF NOT EXISTS " + quote_name(database) + " CHARACTER SET utf8mb4; USE " + quote_name(database));
+  }
   return server;
 }
 
@@ -119,12 +124,22 @@ class MirrorDatabase final : public databases::TargetDatabase {
     server_.run("BEGIN");
   }
 
+  void shorten_lock_waits() override {
+    if (!usual_lock_waits_) {
+      usual_lock_waits_ = server_.value(
+          "SELECT CONCAT(', innodb_lock_wait_timeout = ', @@innodb_lock_wait_timeout, ', lock_wait_timeout = ', @@lock_wait_timeout)");
+    }
+    const std::string seconds = std::to_string(databases::kShortLockWaitSeconds);
+    server_.run("SET innodb_lock_wait_timeout = " + seconds + ", lock_wait_timeout = " + seconds);
+  }
+
   void alter(const std::vector<databases::TableStatement>& statements) override {
     const auto known = journal_.failures();
     journal_.add(statements);
     complete_journal({});
     for (const auto& [table, error] : journal_.failures()) {
-      if (!known.contains(table)) throw databases::TableFault(table, error);
+      if (known.contains(table)) continue;
+      throw journal_.is_locked(table) ? databases::TableFault(table, databases::LockTimeout(error)) : databases::TableFault(table, error);
     }
   }
 
@@ -152,7 +167,10 @@ class MirrorDatabase final : public databases::TargetDatabase {
     server_.run("BEGIN");
   }
 
-  void end(const std::string& statement) { server_.run(statement + "; DO RELEASE_LOCK(" + lock_ + "); SET wait_timeout = 2147483"); }
+  void end(const std::string& statement) {
+    server_.run(statement + "; DO RELEASE_LOCK(" + lock_ + "); SET wait_timeout = 2147483" +
+                std::exchange(usual_lock_waits_, {}).value_or(""));
+  }
 
   std::set<std::string> collations() {
     const bool has_full_names = server_.is_mariadb() && server_.version() >= 101001;
@@ -172,6 +190,7 @@ class MirrorDatabase final : public databases::TargetDatabase {
   const std::string lock_;
   std::unique_ptr<databases::TargetDialect> dialect_;
   Properties properties_;
+  std::optional<std::string> usual_lock_waits_;  // the assignments that restore them, while they are shortened
 };
 
 }  // namespace

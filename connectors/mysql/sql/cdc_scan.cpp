@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/scan_fault.hpp>
 #include <weir/mysql/captured_batch.hpp>
 #include <weir/mysql/scan_policy.hpp>
 #include <weir/mysql_tables/cdc_options.hpp>
@@ -101,9 +102,11 @@ class ColumnOutput final : public cdc::ScanOutput {
   }
 
   [[noreturn]] void fail(const Reader& reader, const databases::PackedValue& value) const {
-    throw PermanentFailure("column '" + shape_->scan->columns[reader.index] + "' of table '" + shape_->name.text() + "' has the value " +
-                           (value.is_present() ? quoted_excerpt(value.text) : "NULL") + ", which does not fit " +
-                           to_text(reader.column->type()) + "; declare the column with another type");
+    const std::string& column = shape_->scan->columns[reader.index];
+    throw PermanentFailure("column '" + column + "' of table '" + shape_->name.text() + "' has the value " +
+                               (value.is_present() ? quoted_excerpt(value.text) : "NULL") + ", which does not fit " +
+                               to_text(reader.column->type()) + "; declare the column with another type",
+                           databases::of_table(shape_->scan->name, column));
   }
 
   const bool has_signs_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include <weir/connectors/scan_fault.hpp>
+#include <weir/postgres/catalog_probe.hpp>
 #include <weir/postgres/replication_slot.hpp>
 #include <weir/postgres/table_copy.hpp>
 #include <weir/postgres/table_decoder.hpp>
@@ -60,7 +62,34 @@ class TableLog final : public LogReader {
 
   void decode(std::size_t index, const LogMessage& change, const Transaction& transaction) override {
     if (!session().progress()[index].is_bound()) return;
-    for (Captured& step : decoders_[index].decode(change, transaction)) hand_on_and_watch(std::move(step));
+    const auto decode = [&] { return decoders_[index].decode(change, transaction); };
+    for (Captured& step : databases::concerning_table(session().table(index).scan, decode)) hand_on_and_watch(std::move(step));
+  }
+
+  /// A table whose rows are kept is restarted before any transaction that follows its replacement, so that readers see no mixture.
+  void begin(const Transaction& transaction) override {
+    if (std::ranges::none_of(session().progress(), &CaptureProgress::keeps_rows)) return;
+    while (!has_restarted_table(session()) && !probe_.has_seen(transaction.xid)) {
+      session().pause(probe_.pause());
+      keep_alive();
+      if (!probe_.has_changed(queries(), watch_.fingerprint())) continue;
+      await_replacement();
+      check_catalog();
+    }
+  }
+
+  /// Another table may get the name, and then its replica identity, by further transactions.
+  void await_replacement() {
+    constexpr Duration kStep{100};
+    if (watch_.have_same_names(queries())) return;
+    for (Duration waited{0}; waited < session().options().check_every; waited += kStep) {
+      session().pause(kStep);
+      keep_alive();
+    }
+  }
+
+  void reach(Lsn /*lsn*/) override {
+    if (watch_.can_settle_doubt()) check_catalog_soon();
   }
 
   void hand_on_and_watch(Captured step) {
@@ -80,6 +109,7 @@ class TableLog final : public LogReader {
 
   CatalogWatch& watch_;
   std::vector<TableDecoder> decoders_;
+  CatalogProbe probe_{Duration(10)};
   bool found_match_ = false;
 };
 

@@ -25,6 +25,7 @@ struct StepApplier {
     table.shape = *step.shape;
     table.table = table.shape.number;
     table.oldest_writer = 0;
+    table.is_doubted = false;
     std::erase_if(table.new_partitions, [&](std::uint32_t partition) { return table.shape.leaf(partition) != nullptr; });
   }
   void operator()(const CaptureStep::RangeBegins& step) const {
@@ -65,8 +66,9 @@ struct StepApplier {
     table.ranges = {{{}, table.place.lsn}};
     table.last = {table.place.lsn, 0, {}};
     table.last_copied.clear();
-    table.copied = table.truncated = table.has_stale_rows = false;
+    table.copied = table.truncated = table.has_stale_rows = table.is_doubted = false;
   }
+  void operator()(const CaptureStep::Doubted&) const { table.is_doubted = true; }
   void operator()(const CaptureStep::Unkept&) const { table.keeps_rows = false; }
   void operator()(const CaptureStep::Added& step) const { table = *step.table; }
   void operator()(const CaptureStep::Removed&) const { all.erase(all.begin() + (&table - all.data())); }
@@ -75,6 +77,9 @@ struct StepApplier {
     table.fault.clear();
   }
   void operator()(const CaptureStep::Backgrounded&) const { table.in_background = true; }
+  void operator()(const CaptureStep::PartitionsDeleted& step) const {
+    std::erase_if(table.shape.leaves, [&](const LeafShape& leaf) { return step.shape->leaf(leaf.number) == nullptr; });
+  }
   void operator()(const CaptureStep::Suspended& step) const {
     CaptureProgress suspended;
     suspended.table = table.table;
@@ -114,8 +119,9 @@ SourceConsistency consistency_of(const SlotProgress& progress) {
     return !table.in_background && (!(table.copied || table.was_copied) || read < table.ranges.back().lsn);
   };
   if (progress.empty() || std::ranges::any_of(progress, is_awaited)) return SourceConsistency::Copying;
-  const bool is_inside = std::ranges::any_of(
-      progress, [](const CaptureProgress& table) { return table.place.steps > 0 || (table.was_copied && !table.copied); });
+  const bool is_inside = std::ranges::any_of(progress, [](const CaptureProgress& table) {
+    return table.place.steps > 0 || table.is_doubted || (table.was_copied && !table.copied);
+  });
   return is_inside ? SourceConsistency::InsideTransaction : SourceConsistency::BetweenTransactions;
 }
 

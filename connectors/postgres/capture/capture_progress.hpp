@@ -67,6 +67,7 @@ struct CaptureProgress {
   std::vector<std::uint32_t> new_partitions;  // of such a table: those that the log has shown and `shape` lacks
   bool has_stale_rows = false;                // of a declared table: the results keep rows that the source has changed without logging them
   bool keeps_rows = false;                    // of a declared table: the task has a copy of the emitted rows (row_keeping.hpp)
+  bool is_doubted = false;                    // of such a table: the next check may find that its rows have to be read again
 
   // These too concern only whole databases.
   bool is_refilled = false;    // the log has shown rows since the table was truncated
@@ -83,7 +84,7 @@ struct CaptureProgress {
 };
 WEIR_LAZY_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer,
                  scan, appeared, definition, new_partitions, has_stale_rows, keeps_rows, is_refilled, is_empty, in_background, is_skipped,
-                 fault, was_copied);
+                 fault, was_copied, is_doubted);
 
 /// In the order of the source's tables. Until the first step, those that the job no longer reads follow.
 using SlotProgress = std::vector<CaptureProgress>;
@@ -138,6 +139,8 @@ struct CaptureStep {
   struct Restarted {
     std::string warning;
   };
+  /// The source is inconsistent until the table is checked or restarted.
+  struct Doubted {};
   /// The task forgets the kept rows of a declared table.
   struct Unkept {
     std::string warning;
@@ -154,6 +157,10 @@ struct CaptureStep {
   /// The table must be copied from the start.
   struct Invalidated {};
   struct Backgrounded {};
+  /// The target has lost the rows of the partitions that this shape lacks.
+  struct PartitionsDeleted {
+    std::shared_ptr<const TableShape> shape;  // owned by the copies of the step
+  };
   /// The table is forgotten, except for its name. Without a fault or a skip, it is copied again like a new one.
   struct Suspended {
     std::string name;
@@ -162,8 +169,8 @@ struct CaptureStep {
   };
 
   std::size_t table = 0;
-  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, CopyResumes, Logged, NewPartition, Notice, Restarted, Unkept,
-               Added, Removed, Defined, Invalidated, Backgrounded, Suspended>
+  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, CopyResumes, Logged, NewPartition, Notice, Restarted, Doubted,
+               Unkept, Added, Removed, Defined, Invalidated, Backgrounded, PartitionsDeleted, Suspended>
       what;
 
   /// Whether the task must retract the table's rows, if it keeps them.

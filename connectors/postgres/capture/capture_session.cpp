@@ -4,6 +4,8 @@
 #include <set>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/connector_terms.hpp>
+#include <weir/connectors/scan_fault.hpp>
 #include <weir/dataflow/fencing_token.hpp>
 #include <weir/postgres/row_source.hpp>
 
@@ -134,6 +136,11 @@ void CaptureSession::lose(const std::string& place, PositionLoss cause, const st
   const std::string again =
       "to read it again from the start, " + (first.empty() ? "" : "first " + joined(first, ", and ") + "; then ") + advice_on_state(place);
   throw PermanentFailure(to_text(LostPosition{source_, place, cause, evidence, better.empty() ? again : better + "; " + again}), details);
+}
+
+void CaptureSession::refuse_lost_column(std::size_t index, const std::string& column) const {
+  refuse("column '" + column + "' of '" + table(index).name + "' is gone; " + term::kRemoveColumn.text() + ", and resume",
+         databases::of_table(table(index).scan, column, term::kRemoveColumn));
 }
 
 Captured CaptureSession::restart_or_report(std::size_t index, const std::string& what) const {

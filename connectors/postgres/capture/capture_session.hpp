@@ -64,6 +64,7 @@ class CaptureSession {
   [[noreturn]] void refuse(const std::string& why, const SharedErrorDetails& details = {}) const {
     throw PermanentFailure(server_ + ": " + why, details);
   }
+  [[noreturn]] void refuse_lost_column(std::size_t index, const std::string& column) const;
   /// Fails the job with advice on reading the tables again. `better` describes an alternative remedy, if there is one.
   [[noreturn]] void lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better = {},
                          const SharedErrorDetails& details = {}) const;

@@ -5,6 +5,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/connectors/connector_terms.hpp>
+#include <weir/connectors/scan_fault.hpp>
 #include <weir/postgres/replication_slot.hpp>
 
 namespace weir::postgres {
@@ -118,26 +119,31 @@ std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
   const SlotProgress& progress = session_.progress();
   std::vector<TableShape> shapes;
   for (std::size_t index = 0; index < session_.tables(); ++index) {
-    shapes.push_back(read_same_table(server, index));
+    shapes.push_back(databases::concerning_table(session_.table(index).scan, [&] { return read_same_table(server, index); }));
     if (is_replaced(progress[index], shapes.back())) session_.hand_on(session_.restart_or_report(index, kReplaced));
   }
   for (std::size_t index = 0; index < session_.tables(); ++index) {
-    const CapturedTable& table = session_.table(index);
-    const TableShape& shape = shapes[index];
-    if (progress[index].is_bound()) continue;
-    if (table.identity == PostgresIdentity::Key) require_key(index, shape);  // which is the identity then
-    if (!has_old_rows(table, shape.identity)) session_.refuse(identity_faults(table, shape).front(), term::kKeyIdentity);
-    require_key(index, shape);
-    for (std::size_t other = 0; other < progress.size(); ++other) {
-      const CaptureProgress& read = progress[other];
-      if (read.scan != table.scan) continue;
-      if (other < index ? shapes[other].number == shape.number : read.begun() && read.table == shape.number)
-        session_.refuse("'" + table.name + "' is the table that the source reads as '" + read.name + "'; use only that name");
-    }
-    // Missing columns and rights are found before a slot is made, which would keep the log.
-    session_.run_telling_waits(server, "SELECT " + session_.select_list(index, shape) + " FROM " + quote_table(table.name) + " LIMIT 0");
+    if (!progress[index].is_bound())
+      databases::concerning_table(session_.table(index).scan, [&] { require_capturable(server, index, shapes); });
   }
   return shapes;
+}
+
+void CatalogWatch::require_capturable(Connection& server, std::size_t index, const std::vector<TableShape>& shapes) const {
+  const CapturedTable& table = session_.table(index);
+  const TableShape& shape = shapes[index];
+  const SlotProgress& progress = session_.progress();
+  if (table.identity == PostgresIdentity::Key) require_key(index, shape);  // which is the identity then
+  if (!has_old_rows(table, shape.identity)) session_.refuse(identity_faults(table, shape).front(), term::kKeyIdentity);
+  require_key(index, shape);
+  for (std::size_t other = 0; other < progress.size(); ++other) {
+    const CaptureProgress& read = progress[other];
+    if (read.scan != table.scan) continue;
+    if (other < index ? shapes[other].number == shape.number : read.begun() && read.table == shape.number)
+      session_.refuse("'" + table.name + "' is the table that the source reads as '" + read.name + "'; use only that name");
+  }
+  // Missing columns and rights are found before a slot is made, which would keep the log.
+  session_.run_telling_waits(server, "SELECT " + session_.select_list(index, shape) + " FROM " + quote_table(table.name) + " LIMIT 0");
 }
 
 void CatalogWatch::require_published(std::size_t index, const TableShape& shape) const {
@@ -160,7 +166,7 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
   const auto require_column = [&](const std::string& name) {
     const ColumnShape* column = shape.column(name);
     const std::string about = "column '" + name + "' of '" + table + "' ";
-    if (column == nullptr) session_.refuse(about + "is gone; " + term::kRemoveColumn.text() + ", and resume", term::kRemoveColumn);
+    if (column == nullptr) session_.refuse_lost_column(index, name);
     if (!column->published)
       session_.refuse(about + "is not in the log: it is generated, or publication '" + publication + "' leaves it out");
   };
@@ -220,6 +226,10 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
 }
 
 std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index) {
+  return databases::concerning_table(session_.table(index).scan, [&] { return compare(server, index); });
+}
+
+std::vector<Captured> CatalogWatch::compare(Connection& server, std::size_t index) {
   const CaptureProgress& progress = session_.progress()[index];
   TableShape& now = shapes_[index] = read_same_table(server, index);
   if (now.publication.version.empty()) read_same_table(server, index);  // it may have been dropped in the middle of the look
@@ -236,6 +246,7 @@ std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index)
       session_.lose(session_.title_of(index), PositionLoss::Replaced, what);
     }
     const std::optional<TableDrift> drift = judge_drift(server, index);
+    if (!drift && progress.keeps_rows) found.push_back({{index, CaptureStep::Doubted{}}});
     if (!drift) return found;
     if (progress.keeps_rows && !(drift->certain.empty() && drift->possible.empty())) {
       found.push_back(session_.restart_or_report(
@@ -256,6 +267,36 @@ std::vector<Captured> CatalogWatch::check_all(Connection& server) {
   for (std::size_t index = 0; index < session_.tables(); ++index) std::ranges::move(check(server, index), std::back_inserter(found));
   server.run("COMMIT");
   return found;
+}
+
+std::string CatalogWatch::fingerprint() const {
+  std::string numbers = "0";
+  for (const TableShape& shape : shapes_) {
+    numbers += "," + std::to_string(shape.number);
+    for (const LeafShape& leaf : shape.leaves) numbers += shape.partitioned ? "," + std::to_string(leaf.number) : "";
+  }
+  const auto versions = [](const std::string& rows) { return "(SELECT sum(xmin::text::bigint) FROM " + rows + ")"; };
+  const std::string among = " = ANY ('{" + numbers + "}'::oid[])";
+  const bool has_partitions = std::ranges::any_of(shapes_, &TableShape::partitioned);
+  return "concat_ws(' ', " + versions("pg_class WHERE oid" + among) + ", " + versions("pg_attribute WHERE attrelid" + among) + ", " +
+         versions("pg_enum") + (has_partitions ? ", " + versions("pg_inherits") : "") + ")";
+}
+
+bool CatalogWatch::have_same_names(Connection& server) const {
+  std::string pairs = "(0::oid, 0::oid)";
+  for (std::size_t index = 0; index < session_.tables(); ++index) {
+    pairs += ", (to_regclass(" + quote_text(quote_table(session_.table(index).name)) + ")::oid, " + std::to_string(shapes_[index].number) +
+             "::oid)";
+  }
+  return !server.exists("SELECT FROM (VALUES " + pairs + ") tables (named, known) WHERE named IS DISTINCT FROM known");
+}
+
+bool CatalogWatch::can_settle_doubt() const {
+  for (std::size_t index = 0; index < awaited_.size(); ++index) {
+    const CaptureProgress& progress = session_.progress()[index];
+    if (progress.is_doubted && progress.place.lsn >= awaited_[index]) return true;
+  }
+  return false;
 }
 
 }  // namespace weir::postgres

@@ -25,7 +25,16 @@ class CatalogWatch {
   /// As of the table's last check.
   const TableShape& shape(std::size_t index) const { return shapes_[index]; }
 
+  /// An expression of SQL whose value changes if one of the tables is altered, dropped or rewritten, or gets other partitions.
+  std::string fingerprint() const;
+  /// Whether each name still belongs to the table that is read.
+  bool have_same_names(Connection& server) const;
+  /// Whether the log was read as far as a check has asked for.
+  bool can_settle_doubt() const;
+
  private:
+  std::vector<Captured> compare(Connection& server, std::size_t index);
+  void require_capturable(Connection& server, std::size_t index, const std::vector<TableShape>& shapes) const;
   TableShape read_same_table(Connection& server, std::size_t index) const;
   void require_same_names() const;
   void require_key(std::size_t index, const TableShape& shape) const;

@@ -48,6 +48,7 @@ class LogReader {
   void read_until(const std::function<bool()>& condition);
   /// All transactions before this position have come.
   Lsn received() const { return received_; }
+  void check_catalog();
   void check_catalog_soon() { next_check_ = Clock::now(); }
 
  private:
@@ -67,7 +68,6 @@ class LogReader {
   Lsn read_log_end();
   std::optional<std::string> receive(Duration timeout);
   void send_status();
-  void check_catalog();
   void take(const LogMessage& message);
   void take_columns(const LogMessage& message);
   void take_change(const LogMessage& message);

@@ -24,6 +24,7 @@ void TableDecoder::describe(const LogMessage& columns) {
   const std::uint32_t number = columns.tables.at(0);
   if (number == shape().number) {
     logged_ = columns.columns;
+    other_name_ = ("." + table().name).ends_with("." + columns.name) ? std::nullopt : std::optional(columns.name);
     binding_.reset();
     if (shape().partitioned) return;
   }
@@ -61,7 +62,7 @@ void TableDecoder::bind() {
     if (binding.fields.emplace_back(find_logged(name))) continue;
     if (shape().column(name) == nullptr) continue;  // the catalog's check has accepted that it is yet to be added
     const std::string about = "column '" + name + "' of '" + table().name + "' ";
-    if (!was_added_later(name)) session_.refuse(about + "is gone; " + term::kRemoveColumn.text() + ", and resume", term::kRemoveColumn);
+    if (!was_added_later(name)) session_.refuse_lost_column(index_, name);
     if (!field.type->is_nullable())
       session_.refuse(about + "is newer than changes that the job has yet to read; " + term::kNullableColumn.text() + ", and resume",
                       term::kNullableColumn);
@@ -204,6 +205,8 @@ std::vector<Captured> TableDecoder::decode(const LogMessage& change, const Trans
     newcomers_.clear();
   }
   if (transaction.lsn < progress().place.lsn) return {};
+  if (other_name_ && progress().keeps_rows)
+    return {session_.restart_or_report(index_, "it was changed while it had the name '" + *other_name_ + "'")};
   if (change.kind == LogMessage::Kind::Truncate) return truncation();
   if (!binding_ || binding_->key_columns != shape().key) bind();
   const bool inserts = change.kind == LogMessage::Kind::Insert;

@@ -59,6 +59,7 @@ class TableDecoder {
   const std::size_t index_;
   const Connect connect_;
   std::vector<LoggedColumn> logged_;
+  std::optional<std::string> other_name_;     // that the table had when the log described it
   std::optional<Binding> binding_;            // made at the first change that is new, since older ones may lack columns
   std::map<std::uint32_t, LogMessage> weak_;  // by number, the descriptions of leaves without REPLICA IDENTITY FULL
   Transaction transaction_;                   // of the last change

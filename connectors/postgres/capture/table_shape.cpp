@@ -21,7 +21,8 @@ std::string table_query(const std::string& number) {
   return std::string("SELECT 'table', relkind = 'p', ") + kIdentityOfRelation + ", has_table_privilege(oid, 'SELECT') IS NOT FALSE, " +
          kLogEnd +
          ", txid_snapshot_xmin(txid_current_snapshot()) % 4294967296, "
-         "relkind <> 'p' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid), relnatts FROM pg_class c WHERE oid = " +
+         "relkind <> 'p' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid), relnatts, "
+         "(SELECT partattrs[0] FROM pg_partitioned_table WHERE partrelid = c.oid AND partnatts = 1) FROM pg_class c WHERE oid = " +
          number;
 }
 
@@ -70,15 +71,18 @@ std::string key_query(const std::string& number) {
 /// A leaf is a part of the table since the youngest link above it. The definition of its column ctid is written only when it is created.
 /// The age of a very old transaction is negative, and a cast to oid makes it unsigned.
 std::string leaves_query(const std::string& number) {
-  return "WITH RECURSIVE tree (relid, attached_by, attached_at, links) AS (SELECT " + number + R"(::oid, NULL::xid, NULL::cid, '' UNION ALL
+  return "WITH RECURSIVE tree (relid, attached_by, attached_at, links, top) AS (SELECT " + number + R"(::oid, NULL::xid, NULL::cid, '',
+              NULL::oid UNION ALL
             SELECT inhrelid, CASE WHEN age(attached_by)::oid < age(i.xmin)::oid THEN attached_by ELSE i.xmin END,
-                   CASE WHEN age(attached_by)::oid < age(i.xmin)::oid THEN attached_at ELSE i.cmin END, concat(links, ' ', i.xmin)
+                   CASE WHEN age(attached_by)::oid < age(i.xmin)::oid THEN attached_at ELSE i.cmin END, concat(links, ' ', i.xmin),
+                   coalesce(top, inhrelid)
             FROM tree JOIN pg_class p ON p.oid = relid AND p.relkind = 'p' JOIN pg_inherits i ON inhparent = relid
             WHERE to_jsonb(i) ->> 'inhdetachpending' IS DISTINCT FROM 'true')
           SELECT 'leaf', c.oid,
                  concat(CASE WHEN NOT pg_table_is_visible(c.oid) THEN relnamespace::regnamespace || '.' END, quote_ident(relname)),
                  relfilenode, a.xmin, attached_by, attached_at, )" +
-         kIdentityOfRelation + R"(, relpersistence = 'p', reltuples >= 0, reltablespace, links
+         kIdentityOfRelation + R"(, relpersistence = 'p', reltuples >= 0, reltablespace, links,
+                 (SELECT pg_get_expr(relpartbound, 0) FROM pg_class WHERE oid = top)
           FROM tree JOIN pg_class c ON c.oid = relid AND relkind <> 'p' LEFT JOIN pg_attribute a ON attrelid = relid AND attnum = -1
           ORDER BY c.oid)";
 }
@@ -151,6 +155,7 @@ TableShape read_table_shape(Connection& server, std::uint32_t table, const Publi
       shape.horizon = row.number();
       shape.inherited = row.flag();
       shape.last_column = row.number();
+      shape.partition_column = row.number();
     } else if (kind == "column") {
       shape.columns.push_back(
           {row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}, row.flag(), false, {}});
@@ -162,7 +167,7 @@ TableShape read_table_shape(Connection& server, std::uint32_t table, const Publi
       shape.deferrable_key = row.flag();
     } else if (kind == "leaf") {
       shape.leaves.push_back({row.number(), row.text(), row.number(), row.number(), row.number(), row.number(), row.identity(), row.flag(),
-                              row.flag(), row.number(), row.text()});
+                              row.flag(), row.number(), row.text(), row.text()});
     } else {
       shape.publication = {row.text(), row.text(), row.flag(), row.text()};
     }

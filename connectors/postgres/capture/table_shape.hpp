@@ -53,8 +53,9 @@ struct LeafShape {
   bool counted = false;  // the server has counted the rows of this file, which a rewrite does and TRUNCATE does not
   std::uint32_t tablespace = 0;
   std::string links;  // the transactions of all attachments up to the table; which is the youngest changes when their numbers wrap around
+  std::string bound;  // of the table's own partition that it is or belongs to: "FOR VALUES IN (1)"
 };
-WEIR_LAZY_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted, tablespace, links);
+WEIR_LAZY_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted, tablespace, links, bound);
 
 struct PublicationShape {
   std::string version;   // changes when the publication is altered for this table; empty: it lacks the table
@@ -74,10 +75,11 @@ struct TableShape {
   bool deferrable_key = false;
   std::vector<LeafShape> leaves;  // by number
   PublicationShape publication;
-  Lsn seen_at = 0;                // the end of the log at that moment
-  std::uint32_t horizon = 0;      // all older transactions had ended
-  bool inherited = false;         // other tables inherit from it, and are not partitions
-  std::uint32_t last_column = 0;  // the highest number that a column has had
+  Lsn seen_at = 0;                     // the end of the log at that moment
+  std::uint32_t horizon = 0;           // all older transactions had ended
+  bool inherited = false;              // other tables inherit from it, and are not partitions
+  std::uint32_t last_column = 0;       // the highest number that a column has had
+  std::uint32_t partition_column = 0;  // its number, if the table is partitioned by one column
 
   const ColumnShape* column(const std::string& name) const;
   const LeafShape* leaf(std::uint32_t leaf_number) const;
@@ -85,7 +87,7 @@ struct TableShape {
   std::string in_query(const std::string& name) const { return (partitioned ? "" : "ONLY ") + quote_table(name); }
 };
 WEIR_LAZY_RECORD(TableShape, number, partitioned, identity, wholly_readable, columns, key, deferrable_key, leaves, publication, seen_at,
-                 horizon, inherited, last_column);
+                 horizon, inherited, last_column, partition_column);
 
 /// The end of the log in SQL, also on a standby.
 inline constexpr const char* kLogEnd = "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END";

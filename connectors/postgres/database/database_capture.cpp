@@ -42,7 +42,7 @@ void capture_database(CaptureSession& session, LogPlaces& places, const Captured
   constexpr Duration kReadTime{100};  // between two checks for other work
   SourceCatalog catalog(session.options().publication_name(), database.filter);
   DatabasePublication publication(session, catalog, database.options);
-  const DatabaseLogParts parts{catalog, publication, database.options.copy_wait};
+  const DatabaseLogParts parts{catalog, publication, database.options};
   prepare_database(session, parts, database);
   DatabaseLog log(session, places, parts);
   restart_unordered_copies(session, log.tables().schema());

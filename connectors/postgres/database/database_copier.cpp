@@ -94,7 +94,7 @@ bool is_as_emitted(const SourceTable& table, const CaptureProgress& progress) {
 /// the copy of its own table.
 void copy_database(Connection& server, CaptureSession& session, const DatabaseLogParts& parts, const CatalogState& published) {
   const DatabaseTables::HandOn hand_on = [&](Captured step) { session.hand_on(std::move(step)); };
-  DatabaseTables tables(session, hand_on);
+  DatabaseTables tables(session, parts.options, hand_on);
   const Transaction snapshot = take_snapshot(server, session);
   session.hand_on({{0, CaptureStep::RangeBegins{snapshot.lsn}}});
   const CatalogState state{parts.catalog.read_in_snapshot(server), published.faults};

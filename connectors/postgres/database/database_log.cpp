@@ -35,7 +35,7 @@ Lsn end_of_visible_log(Connection& server) {
 }
 
 DatabaseLog::DatabaseLog(CaptureSession& session, LogPlaces& places, const DatabaseLogParts& parts)
-    : LogReader(session, places), parts_(parts), tables_(session, [this](Captured step) {
+    : LogReader(session, places), parts_(parts), tables_(session, parts.options, [this](Captured step) {
         if (std::holds_alternative<CaptureStep::Invalidated>(step.step.what)) check_catalog_soon();
         hand_on(std::move(step));
       }) {
@@ -73,47 +73,34 @@ std::vector<Captured> DatabaseLog::read_catalog() {
 }
 
 void DatabaseLog::add_check() {
-  PendingCheck check{parts_.publication.update(queries()), tables_.definitions()};
+  PendingCheck check{parts_.publication.update(queries()), tables_.emitted()};
   check.lsn = std::max(end_of_visible_log(queries()), progress(0).place.lsn);
   request_flush(queries(), check.lsn);
   pending_.push_back(std::move(check));
 }
 
 void DatabaseLog::begin(const Transaction& transaction) {
-  while (!checked_.sees(transaction.xid)) {
-    if (const auto pause = std::chrono::ceil<Duration>(next_cheap_check_ - Clock::now()); pause > Duration(0)) session().pause(pause);
+  while (!probe_.has_seen(transaction.xid)) {
+    session().pause(probe_.pause());
     keep_alive();
     check_tables();
   }
 }
 
-/// The transactions that commit during the pause are all covered by the next query, so the pause does not limit the throughput.
 void DatabaseLog::check_tables() {
-  constexpr Duration kLeastPause{50};
-  constexpr Duration kLongestPause{1'000};
-  constexpr int kIdleShare = 10;
-  const Clock::time_point began = Clock::now();
-  const Tuple found = queries()
-                          .run(
-                              "SELECT txid_current_snapshot(), count(*) || ' ' || sum(xmin::text::bigint) FROM pg_class "
-                              "WHERE relkind IN ('r', 'p') AND relpersistence <> 't'")
-                          .at(0);
-  checked_ = TransactionSnapshot(found[0].value_or(""));
-  if (found[1] != fingerprint_) {
-    fingerprint_ = found[1].value_or("");
-    hand_on({{0, CaptureStep::CopyResumes{}}});
-    add_check();
-    pending_.back().is_awaited = true;
-  }
-  const auto took = std::chrono::duration_cast<Duration>(Clock::now() - began);
-  next_cheap_check_ = Clock::now() + std::clamp(kIdleShare * took, kLeastPause, kLongestPause);
+  constexpr const char* kTables =
+      "(SELECT count(*) || ' ' || sum(xmin::text::bigint) FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence <> 't')";
+  if (!probe_.has_changed(queries(), kTables)) return;
+  hand_on({{0, CaptureStep::CopyResumes{}}});
+  add_check();
+  pending_.back().is_awaited = true;
 }
 
 void DatabaseLog::reach(Lsn lsn) {
   while (!pending_.empty() && lsn >= pending_.front().lsn) {
     const PendingCheck check = std::move(pending_.front());
     pending_.pop_front();
-    tables_.follow(connection(), check.state, check.definitions);
+    tables_.follow(connection(), check.state, check.emitted);
     update_consistency();
   }
 }
@@ -126,9 +113,9 @@ void DatabaseLog::update_consistency() {
   if (!awaits_copy && std::ranges::none_of(pending_, &PendingCheck::is_awaited)) waiting_since_.reset();
   else if (!waiting_since_ && has_copied) waiting_since_ = Clock::now();
   // The log may be far behind the catalog, so that wait is always limited.
-  if (waiting_since_ && Clock::now() >= *waiting_since_ + parts_.copy_wait.value_or(kMirrorCopyWait)) {
+  if (waiting_since_ && Clock::now() >= *waiting_since_ + parts_.options.copy_wait.value_or(kMirrorCopyWait)) {
     for (PendingCheck& check : pending_) check.is_awaited = false;
-    for (std::size_t index = kFirstTable; parts_.copy_wait && index < all.size(); ++index) {
+    for (std::size_t index = kFirstTable; parts_.options.copy_wait && index < all.size(); ++index) {
       if (!is_awaited(all[index])) continue;
       hand_on({{index, CaptureStep::Backgrounded{}}});
       hand_on({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution,

@@ -1,18 +1,18 @@
 // Turns the log of a whole database into DatabaseChange records, and follows the catalog.
 //
-// The log has no DDL, so before a transaction is read, a cheap query must have seen it and found the same tables as before. Otherwise the
-// catalog is read, and the stream counts as inconsistent until the log has reached that state and the new tables are copied. A transaction
-// that creates or swaps a table thus stays whole. After MirrorSourceOptions::copy_wait, the other tables continue without those.
+// When the probe (catalog_probe.hpp) finds other tables than before, the catalog is read, and the stream counts as inconsistent until the log
+// has reached that state and the new tables are copied. A transaction that creates or swaps a table thus stays whole. After
+// MirrorSourceOptions::copy_wait, the other tables continue without those.
 //
 // A table that waits for a new copy still gets its deletes, since a target such as Kafka cannot remove the rows that a copy lacks.
 #pragma once
 
 #include <deque>
 
+#include <weir/postgres/catalog_probe.hpp>
 #include <weir/postgres/database_tables.hpp>
 #include <weir/postgres/late_changes.hpp>
 #include <weir/postgres/log_reader.hpp>
-#include <weir/postgres/transaction_snapshot.hpp>
 
 namespace weir::postgres {
 
@@ -22,7 +22,7 @@ Lsn end_of_visible_log(Connection& server);
 struct DatabaseLogParts {
   SourceCatalog& catalog;
   DatabasePublication& publication;
-  std::optional<Duration> copy_wait;
+  const MirrorSourceOptions& options;
 };
 
 /// All public functions are called, and return, between two transactions.
@@ -55,7 +55,7 @@ class DatabaseLog final : public LogReader {
   /// A state of the catalog that the log has yet to reach.
   struct PendingCheck {
     CatalogState state;
-    std::map<std::uint32_t, std::string> definitions;  // when it was read
+    EmittedTables emitted;  // when it was read
     Lsn lsn = 0;
     bool is_awaited = false;  // the stream is inconsistent until then
   };
@@ -87,9 +87,7 @@ class DatabaseLog final : public LogReader {
   std::map<std::uint32_t, LoggedTable> logged_;  // by OID
   std::deque<PendingCheck> pending_;
 
-  TransactionSnapshot checked_;  // by the last cheap query
-  std::string fingerprint_;      // its result
-  Clock::time_point next_cheap_check_;
+  CatalogProbe probe_{Duration(50)};
   std::optional<Clock::time_point> waiting_since_;  // for the catalog or a copy
 
   const TransactionSnapshot* copied_snapshot_ = nullptr;  // within read_up_to()

@@ -8,18 +8,19 @@ std::string table_name_of(const CaptureProgress& table) {
   return table.definition.empty() ? table.name : databases::unpack_definition(table.definition).id();
 }
 
-std::map<std::uint32_t, std::string> DatabaseTables::definitions() const {
-  std::map<std::uint32_t, std::string> packed;
-  for (std::size_t index = kFirstTable; index < progress().size(); ++index) packed[progress()[index].table] = progress()[index].definition;
-  return packed;
+EmittedTables DatabaseTables::emitted() const {
+  EmittedTables tables;
+  for (const CaptureProgress& table : progress()) tables[table.table] = {table.definition, table.begun()};
+  return tables;
 }
 
-void DatabaseTables::follow(const Connect& server, const CatalogState& state, const std::map<std::uint32_t, std::string>& before) {
+void DatabaseTables::follow(const Connect& server, const CatalogState& state, const EmittedTables& before) {
   std::set<std::uint32_t> redefined;
   std::set<std::uint32_t> running;  // the tables that need nothing but their schema changes
   for (const CaptureProgress& table : progress()) {
-    if (const auto old = before.find(table.table); !table.definition.empty() && (old == before.end() || old->second != table.definition))
-      redefined.insert(table.table);
+    const auto old = before.find(table.table);
+    const bool is_same = old != before.end() && old->second.definition == table.definition && (table.begun() || !old->second.is_begun);
+    if (!table.definition.empty() && !is_same) redefined.insert(table.table);
   }
   schema_.follow_catalog(server, state.tables, redefined);
   for (const CaptureProgress& table : progress()) {

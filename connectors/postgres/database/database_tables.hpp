@@ -10,17 +10,25 @@ namespace weir::postgres {
 /// TableDefinition::id()
 std::string table_name_of(const CaptureProgress& table);
 
+/// A table in the stream at some time.
+struct EmittedTable {
+  std::string definition;
+  bool is_begun = false;
+};
+using EmittedTables = std::map<std::uint32_t, EmittedTable>;  // by OID
+
 class DatabaseTables {
  public:
   using HandOn = std::function<void(Captured)>;
 
-  DatabaseTables(const CaptureSession& session, const HandOn& hand_on) : session_(session), hand_on_(hand_on), schema_(session, hand_on) {}
+  DatabaseTables(const CaptureSession& session, const MirrorSourceOptions& options, const HandOn& hand_on)
+      : session_(session), hand_on_(hand_on), schema_(session, options, hand_on) {}
 
   SchemaChanges& schema() { return schema_; }
-  /// The definitions that were emitted, by OID.
-  std::map<std::uint32_t, std::string> definitions() const;
-  /// The log must have been read up to that state. `before` are the definitions when it was read.
-  void follow(const Connect& server, const CatalogState& state, const std::map<std::uint32_t, std::string>& before);
+  EmittedTables emitted() const;
+  /// The log must have been read up to that state. `before` are the tables when it was read. The state may be too old for one that the log
+  /// has redefined or invalidated since.
+  void follow(const Connect& server, const CatalogState& state, const EmittedTables& before);
   /// Returns the table's index, after adding it if necessary. A table that has a fault is suspended.
   std::size_t admit(const CatalogState& state, const SourceTable& table);
   void begin_copy(std::size_t index, const SourceTable& table, Lsn position);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/connectors/table_difference.hpp>
+#include <weir/postgres/lost_partitions.hpp>
 #include <weir/postgres/table_drift.hpp>
 
 namespace weir::postgres {
@@ -156,6 +157,7 @@ void SchemaChanges::follow_catalog(const Connect& server, const SourceTables& ta
     const SourceTablePtr& now = tables.at(progress(index).table);
     // A table that is being dropped or renamed looks unpublished, and the next check decides.
     if (!progress(index).begun() || redefined.contains(now->shape.number) || !now->is_ready()) continue;
+    if (deletes_partitions_ && has_lost_partition(progress(index), now->shape)) delete_lost_partitions(server(), index, *now);
     const auto [why, may_have_lost_rows] = unlogged_difference(server(), progress(index), *now);
     // The new copy lacks such rows, so the mirror's policy for TRUNCATE decides whether the target keeps them.
     if (may_have_lost_rows) {
@@ -168,6 +170,16 @@ void SchemaChanges::follow_catalog(const Connect& server, const SourceTables& ta
     }
     hand_on_({{index, CaptureStep::Checked{{now, &now->shape}}}});
   }
+}
+
+void SchemaChanges::delete_lost_partitions(Connection& server, std::size_t index, const SourceTable& now) {
+  const auto lost = rows_of_lost_partitions(server, progress(index), now);
+  if (!lost) return;
+  for (const databases::PartitionRows& rows : *lost) {
+    hand_on_({.step = {index, CaptureStep::Passed{}},
+              .change = DatabaseChange{DatabaseAction::Truncate, definition(index).id(), rows.packed(), kSomeRows}});
+  }
+  hand_on_({{index, CaptureStep::PartitionsDeleted{std::make_shared<const TableShape>(now.shape)}}});
 }
 
 void SchemaChanges::follow_drops(const SourceTables& tables) {

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include <weir/connectors/source_options.hpp>
 #include <weir/postgres/capture_session.hpp>
 #include <weir/postgres/source_catalog.hpp>
 
@@ -18,7 +19,8 @@ inline constexpr const char* kSwapPrefix = "weir_swap_";
 class SchemaChanges {
  public:
   /// `hand_on` passes a step to the session.
-  SchemaChanges(const CaptureSession& session, std::function<void(Captured)> hand_on) : session_(session), hand_on_(std::move(hand_on)) {}
+  SchemaChanges(const CaptureSession& session, const MirrorSourceOptions& options, std::function<void(Captured)> hand_on)
+      : session_(session), deletes_partitions_(options.deletes_partitions), hand_on_(std::move(hand_on)) {}
 
   /// Emits the drops, renames and alterations that a state of the catalog shows. The log must have been read up to that state. The tables
   /// that were redefined since the state was read keep their columns.
@@ -34,12 +36,14 @@ class SchemaChanges {
   const CaptureProgress& progress(std::size_t index) const { return session_.progress()[index]; }
   databases::TableDefinition definition(std::size_t index) const { return databases::unpack_definition(progress(index).definition); }
 
+  void delete_lost_partitions(Connection& server, std::size_t index, const SourceTable& now);
   void follow_drops(const SourceTables& tables);
   void follow_renames(const SourceTables& tables);
   void rename(std::size_t index, const std::string& schema, const std::string& name);
   void alter(std::size_t index, const databases::TableDefinition& altered);
 
   const CaptureSession& session_;
+  const bool deletes_partitions_;
   const std::function<void(Captured)> hand_on_;
 };
 

@@ -133,21 +133,22 @@ class MirrorDatabase final : public databases::TargetDatabase {
                           "SET CONSTRAINTS ALL DEFERRED; SHOW session_replication_role");
   }
 
+  void shorten_lock_waits() override { run("SET LOCAL lock_timeout = '" + std::to_string(databases::kShortLockWaitSeconds) + "s'"); }
+
   void alter(const std::vector<databases::TableStatement>& statements) override {
     for (auto next = statements.begin(); next != statements.end();) {
       const databases::SchemaVersion table = next->table;
       std::string texts;
       for (; next != statements.end() && next->table == table; ++next) texts += next->text + "; ";
-      try {
-        run(texts);
-      } catch (const databases::Rejection& rejection) {
-        throw databases::TableFault(table, rejection.what());
-      }
+      databases::attribute_faults(table, [&] { run(texts); });
     }
   }
 
   void commit() override { server_.run("COMMIT"); }
-  void roll_back() override { server_.run("ROLLBACK"); }
+  void roll_back() override {
+    server_.go_on();
+    server_.run("ROLLBACK");
+  }
 
   std::uint64_t marker(const std::string& lane) override {
     return std::stoull(server_.value("SELECT max(number) FROM weir_markers WHERE lane = " + quote_text(lane)).value_or("0"));

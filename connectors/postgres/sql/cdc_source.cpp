@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/connectors/scan_fault.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/operator_clock.hpp>
 #include <weir/postgres/table_capture.hpp>
@@ -153,7 +154,8 @@ class ScanEvents {
 void report_truncation(const CdcScan& scan, const postgres::CapturedTable& table) {
   const std::string text = "'" + table.name + "' was truncated";
   if (scan.table.options.text("scan.unlogged-changes") == "fail")
-    throw PermanentFailure(text + "; to continue with the rows that were read, set 'scan.unlogged-changes' = 'warn'; or start over");
+    throw PermanentFailure(text + "; to continue with the rows that were read, set 'scan.unlogged-changes' = 'warn'; or start over",
+                           databases::of_table(table.scan));
   warn(table.scan, text + "; the rows that were read stay in the results");
 }
 
@@ -193,7 +195,11 @@ class CdcRows final : public postgres::TableCapture {
   /// The progress is inside a transaction or a copy for as long as removed rows are being retracted.
   ReadResult read_events(std::size_t max_records) {
     const AddRecord add = [&](std::size_t scan, postgres::ChangeMaker& maker, const postgres::Captured& captured) {
-      if (captured.before || captured.after) scans_[scan].add(maker, captured, position().record);
+      try {
+        if (captured.before || captured.after) scans_[scan].add(maker, captured, position().record);
+      } catch (const Failure& failure) {  // a value does not fit its column
+        throw PermanentFailure(failure.what(), databases::of_table(maker.table().scan, {}, failure.details()));
+      }
     };
     if (const std::vector<postgres::Captured> deletions = kept_->retract_some(); !deletions.empty()) {
       for (const postgres::Captured& deletion : deletions) add_change(deletion, add);

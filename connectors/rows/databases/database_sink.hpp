@@ -18,7 +18,7 @@ using MirrorFactory = std::function<databases::MirrorWriterPtr()>;
 
 /// A module defines `extern "C" void weir_NAME_database_sink(...)` with this signature. It contacts no server, and throws TableError.
 using DatabaseSinkEntry = void(const DatabaseWrite& write, MirrorFactory& factory);
-/// The same for `weir_NAME_database_target`, which the modules of databases define too.
+/// The same for `weir_NAME_database_target`, which all modules but that of Kafka define too.
 using DatabaseTargetEntry = void(const DatabaseWrite& write, MirrorSourceOptions& options);
 
 }  // namespace weir::rows

@@ -75,16 +75,16 @@ MirrorPolicy mirror_policy_of(const MirrorSpec& spec, const Options& job_options
   if (!spec.target.connection) return policy;
   if (options.is("sink.existing-rows", "replace")) policy.existing_rows = ExistingRows::Replace;
   policy.invalid_values = static_cast<InvalidValues>(options.choice("sink.invalid-values").value());
-  if (!is_iceberg_side(spec.target) && options.is("sink.truncated-rows", "keep")) policy.truncated_rows = TruncatedRows::Keep;
+  if (options.is("sink.truncated-rows", "keep")) policy.truncated_rows = TruncatedRows::Keep;
   return policy;
 }
 
 MirrorSourceOptions mirror_source_options(const MirrorSpec::Side& target, const DatabaseWrite& write) {
-  MirrorSourceOptions source{.table_errors = write.policy.table_errors};
-  if (!target.connection || is_iceberg_side(target)) return source;
-  mirror_entry<DatabaseTargetEntry>(target, "database_target")(write, source);
   const TableOptions& options = target.options;
+  MirrorSourceOptions source{.table_errors = write.policy.table_errors};
+  if (target.connection) mirror_entry<DatabaseTargetEntry>(target, "database_target")(write, source);
   source.copy_wait = options.duration("copy.wait");
+  if (!target.connection) return source;
   source.verify_every = options.duration("verify.interval");
   source.verify_repairs = options.enabled("verify.repair");
   source.verified_rows_per_s = static_cast<double>(options.integer("verify.rows-per-second").value());

@@ -70,10 +70,9 @@ function mirror_tables(job, mirror, now) {
       { title: 'Backlog', value: (one) => one.backlog_bytes, format: bytes },
       { title: 'Dead letters', value: (one) => one.dead_letters, format: exact },
       { title: '', class: 'n', cell: ({ name, state }) => ACTIONS_BY_STATE[state]
-        ?.filter((verb) => verb !== 'pause' || mirror.has_database_target)
-        .map((verb) => [' ', h('button', { key: verb, onclick: () => command(job, mirror, name, verb) }, `${capital(verb)}…`)]) ?? NONE },
+        ?.map((verb) => [' ', h('button', { key: verb, onclick: () => command(job, mirror, name, verb) }, `${capital(verb)}…`)]) ?? NONE },
     ] }),
-    mirror.has_database_target && h('p.buttons', null, h('button', { onclick: () => verify(job, mirror) }, 'Verify…')),
+    mirror.can_verify && h('p.buttons', null, h('button', { onclick: () => verify(job, mirror) }, 'Verify…')),
   ];
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
@@ -15,13 +16,15 @@ namespace {
 struct FoundMirror {
   wire::ViewQuestion address;  // of the task of its source
   api::MirrorInfo info;
+  std::set<std::string> abandoned = {};  // the tables that only the sink holds, and without a backlog
 };
 
 /// The operators of a SQL mirror are named MIRROR/source and MIRROR/sink.
 std::string mirror_name(const std::string& operator_name) { return operator_name.substr(0, operator_name.rfind('/')); }
 
 /// What the source has done to a table comes first, because the sink does not receive the changes of such a table.
-void add_sink_report(api::MirrorInfo& mirror, const api::MirrorInfo& sink) {
+void add_sink_report(FoundMirror& found, const api::MirrorInfo& sink) {
+  api::MirrorInfo& mirror = found.info;
   std::map<std::string, std::size_t> places;
   for (const api::MirrorTableInfo& table : mirror.tables) places.emplace(table.name, places.size());
   for (const api::MirrorTableInfo& of_sink : sink.tables) {
@@ -33,6 +36,7 @@ void add_sink_report(api::MirrorInfo& mirror, const api::MirrorInfo& sink) {
     if (table.state != api::table_state::kFollowing && table.state != api::table_state::kCopying) continue;
     if (of_sink.state != api::table_state::kFollowing) table.state = of_sink.state;
     if (of_sink.reason) table.reason = of_sink.reason;
+    if (of_sink.state == api::table_state::kHeld && !of_sink.backlog_bytes && !is_new) found.abandoned.insert(table.name);
   }
 }
 
@@ -76,11 +80,31 @@ std::vector<FoundMirror> find_mirrors(const AskTasks& ask_tasks, std::uint64_t j
   }
   for (FoundMirror& mirror : mirrors) {
     for (const api::MirrorInfo& sink : sinks) {
-      if (sink.name == mirror.info.name || (mirrors.size() == 1 && sinks.size() == 1)) add_sink_report(mirror.info, sink);
+      if (sink.name == mirror.info.name || (mirrors.size() == 1 && sinks.size() == 1)) add_sink_report(mirror, sink);
     }
   }
   std::ranges::sort(mirrors, {}, [](const FoundMirror& mirror) { return mirror.info.name; });
   return mirrors;
+}
+
+/// Returns nothing if the source's task does not answer.
+std::optional<MirrorReport> send_command(const AskTasks& ask_tasks, const FoundMirror& mirror, const api::MirrorCommand& command) {
+  wire::ViewQuestion question = mirror.address;
+  question.filter = wire::encode(command);
+  const std::vector<wire::TaskViews> replies = ask_tasks(question);
+  if (replies.empty() || !replies.front().has_page) return std::nullopt;
+  const MirrorReports answer = wire::decode<MirrorReports>(replies.front().rows).or_throw();
+  const auto report = std::ranges::find(answer.reports, true, &MirrorReport::is_source);
+  return report == answer.reports.end() ? std::nullopt : std::optional(*report);
+}
+
+/// The source does not know which tables have lost changes in the sink, and so can resume only with a new copy.
+api::MirrorCommand copy_for_resumption(const FoundMirror& mirror, const api::MirrorCommand& command) {
+  api::MirrorCommand copy{.action = "copy"};
+  for (const std::string& table : command.tables) {
+    if (command.action == "resume" && mirror.abandoned.contains(table)) copy.tables.push_back(table);
+  }
+  return copy;
 }
 
 HttpAnswer not_ready(std::uint64_t job) {
@@ -111,12 +135,10 @@ HttpAnswer MirrorRoutes::command(const HttpCall& call) {
     if (!name) return http_error(http::kConflict, name.error());
     table = *name;
   }
-  mirror.address.filter = wire::encode(*command);
-  const std::vector<wire::TaskViews> replies = options_.ask_tasks(mirror.address);
-  if (replies.empty() || !replies.front().has_page) return not_ready(call.id);
-  const MirrorReports answer = wire::decode<MirrorReports>(replies.front().rows).or_throw();
-  const auto report = std::ranges::find(answer.reports, true, &MirrorReport::is_source);
-  if (report == answer.reports.end()) return not_ready(call.id);
+  std::optional<MirrorReport> report = send_command(options_.ask_tasks, mirror, *command);
+  if (const api::MirrorCommand copy = copy_for_resumption(mirror, *command); report && report->refusal.empty() && !copy.tables.empty())
+    report = send_command(options_.ask_tasks, mirror, copy);
+  if (!report) return not_ready(call.id);
   if (!report->refusal.empty()) return http_error(http::kConflict, report->refusal);
   if (call.principal.log) call.principal.audit("POST " + call.path + ": " + command->action + " " + joined(command->tables, ", "));
   mirror.info.verification = report->mirror.verification;

@@ -34,11 +34,11 @@ class IcebergMirrorTest(MirrorTest):
     def first_column(self, statement):
         return sorted([line.split("|")[1].strip() for line in self.lake(statement).splitlines() if line.startswith("|")][1:])
 
-    def tables(self):
-        return [name for name in self.first_column("SHOW TABLES") if name != "weir_mirror"]
+    def lake_tables(self):
+        return [name for name in self.first_column("SHOW TABLES") if not name.startswith("weir_mirror")]
 
     def contents(self):
-        columns = {table: self.first_column(f"DESCRIBE `{table}`") for table in self.tables()}
+        columns = {table: self.first_column(f"DESCRIBE `{table}`") for table in self.lake_tables()}
         return {table: (names, self.query(f"SELECT `{'`, `'.join(names)}` FROM `{table}`")) for table, names in columns.items()}
 
     def expect_rows(self, query, *rows):

@@ -407,6 +407,35 @@ class Kafka(MirrorTest):
         self.weir("set", "1", "schema-change-behavior=lenient")
         self.expect(lambda: self.messages("public.t", "%k %s")[:3], [row, '{"id":1} NULL', row.replace('"id":1', '"id":2')])
 
+    def test_a_table_or_a_row_does_not_stop_the_others(self):
+        def keys(table):
+            return [json.loads(key)["id"] for key in self.messages(table, "%k")]
+
+        self.source = Session("mysql").create()
+        self.source.run("""CREATE TABLE pairs (name varchar(10), id int, n int, PRIMARY KEY (name, id));
+            INSERT INTO pairs VALUES ('mark', -1, 0); CREATE TABLE a (id int PRIMARY KEY, s longtext);
+            CREATE TABLE b LIKE a; CREATE TABLE c LIKE a; CREATE TABLE d LIKE a""")
+        options = ", 'topic.partitions' = '1', 'schema.change.behavior' = 'exception', 'topic.config.max.message.bytes' = '10000'"
+        self.submit(self.statement(options + ", 'properties.compression.type' = 'none'"))
+        self.catch_up()
+        self.weir("mirror", "1", "pause", "a")
+        self.expect_state("a", "paused")
+        self.source.run("""INSERT INTO a VALUES (1, ''), (2, ''); INSERT INTO b VALUES (1, ''); ALTER TABLE b DROP s;
+            INSERT INTO b VALUES (2); INSERT INTO c VALUES (1, REPEAT('x', 2000000)), (2, '');
+            INSERT INTO d VALUES (1, REPEAT('x', 20000))""")
+        self.catch_up()
+        self.kill_worker()
+        self.expect_state("b", "held", "drop column s")
+        self.expect_state("d", "held", "too large")
+        self.expect(lambda: self.tables().get("c", {}).get("dead_letters"), 1)
+        self.source.run("UPDATE c SET s = '' WHERE id = 1; UPDATE d SET s = ''")
+        self.catch_up()
+        self.assertEqual([keys(table) for table in "abcd"], [[], [1], [2, 1], []])
+        self.weir("mirror", "1", "resume", "a", "d")
+        self.weir("set", "1", "schema-change-behavior=evolve")
+        self.expect(lambda: [keys(table) for table in "abcd"], [[1, 2], [1, 2], [2, 1], [1]])
+        self.expect_health(None)
+
 
 class Programs(MirrorTest):
     def follow_program(self, *command):

@@ -21,6 +21,10 @@ class PostgresToPostgres(mirror_tables_test.Tables):
     direction = ("postgres", "postgres")
 
 
+class PartitionsToMySql(mirror_tables_test.Partitions):
+    target_product = "mysql"
+
+
 def all_tables(source):
     """A table can become unlogged only if no publication lists it by name."""
     if not source.is_postgres:
@@ -189,13 +193,16 @@ class RandomChanges(MirrorTest):
             choices += [f"ALTER TABLE {table} DROP {column}", f"ALTER TABLE {table} RENAME COLUMN {column} TO c{step}"]
         return chance.choice(choices)
 
-    def check(self, source, target, options):
+    def check(self, source, target, options, idle_tables=0):
         self.between(source, target)
+        for number in range(idle_tables):
+            self.source.run(f"CREATE TABLE t{number} (id int PRIMARY KEY); INSERT INTO t{number} VALUES ({number})")
         for table in self.TABLES:
             self.source.run(f"CREATE TABLE {table} (id int PRIMARY KEY, n int); INSERT INTO {table} VALUES (0, 0)")
         self.source.run("CREATE TABLE pairs (name varchar(10), id int, n int, PRIMARY KEY (name, id))")
         selection = all_tables(self.source)
         self.mirror_with_admin(options, tables=selection)
+        self.catch_up()
         self.expect_equal()
         for table in self.TABLES:
             self.target.run(f"CREATE VIEW view_{table} AS SELECT id, n FROM {table}")
@@ -232,6 +239,12 @@ class RandomChanges(MirrorTest):
 
     def test_postgres_to_postgres(self):
         self.check("postgres", "postgres", self.EVOLVE)
+
+    def test_among_4000_tables_of_mysql(self):
+        self.check("mysql", "postgres", self.EVOLVE, idle_tables=4000)
+
+    def test_among_4000_tables_of_postgres(self):
+        self.check("postgres", "postgres", self.EVOLVE, idle_tables=4000)
 
     def test_postgres_to_mysql_leniently(self):
         self.check("postgres", "mysql", "")

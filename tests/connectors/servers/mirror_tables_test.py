@@ -4,7 +4,7 @@
 import unittest
 
 from effort import long_only
-from harness import printed_by
+from harness import is_sanitized, printed_by, with_shifted_clock
 from mirrors import Bank, MirrorTest, Session
 from nodes import free_addresses
 
@@ -65,6 +65,26 @@ class Tables(MirrorTest):
         self.ask("mirror", "resume", "c")
         self.expect_equal()
 
+    @long_only
+    def test_a_locked_table_is_held_until_its_lock_is_released(self):
+        self.begin()
+        other = Session(self.target.product, self.target.name)
+        for lock, change in ("FOR UPDATE", "UPDATE a SET x = 4"), ("", "ALTER TABLE a ADD z int"):
+            other.run(f"BEGIN; SELECT * FROM a {lock}")
+            self.source.run(f"{change}; UPDATE b SET x = x + 1")
+            self.catch_up()
+            self.expect_state("a", "held", "imeout")
+            self.assertEqual(self.tables()["b"]["state"], "following")
+            self.ask("mirror", "resume", "a")
+            self.catch_up()
+            other.run("COMMIT")
+            self.expect_equal()
+            self.expect_state("a", "following")
+        other.run("BEGIN; LOCK TABLE a" if other.is_postgres else "LOCK TABLES a WRITE")
+        self.kill_and_resume()
+        self.catch_up()
+        other.close()
+
     def test_a_refused_row_is_a_dead_letter_until_it_is_corrected(self):
         self.begin()
         self.target.run("ALTER TABLE a ADD CHECK (x < 9)")
@@ -103,6 +123,22 @@ class Tables(MirrorTest):
             self.catch_up()
             self.target.run("DROP INDEX mine" + ("" if self.target.is_postgres else " ON a"))
             self.kill(self.process)
+
+    @long_only
+    @unittest.skipIf(is_sanitized(), "libfaketime does not work under a sanitizer")
+    def test_a_dropped_table_keeps_its_index_for_a_successor(self):
+        self.begin(self.EVOLVE)
+        self.target.run("CREATE INDEX mine ON a (x); CREATE INDEX other ON b (x)")
+        self.source.run("DROP TABLE a; DROP TABLE b")
+        self.catch_up()
+        self.assertEqual(self.target.run("SELECT id FROM a UNION SELECT id FROM b"), [])
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY, x int); INSERT INTO a VALUES (5, 6)")
+        self.expect_rows("SELECT * FROM a", "5|6")
+        self.kill(self.process)
+        self.environment = {**with_shifted_clock(self.environment), "FAKETIME": "+11m"}
+        self.mirror(self.EVOLVE, "--resume")
+        self.expect_equal()
+        self.target.run("DROP INDEX mine" + ("" if self.target.is_postgres else " ON a"))
 
     def test_verify_finds_and_repairs_differences_during_writes(self):
         self.source.run("DROP TABLE pairs")
@@ -152,6 +188,47 @@ class Sources(MirrorTest):
         self.expect_rows("SELECT * FROM a, c", "3|2")
         writer.run("COMMIT")
         self.expect_equal()
+
+
+class Partitions(MirrorTest):
+    target_product = "postgres"
+
+    def check(self, column, bounds, values, options=""):
+        """Each value belongs to the partition in its place. The partitions are removed one by one."""
+        self.between("postgres", self.target_product)
+        method = "LIST" if bounds[0].startswith("IN") else "RANGE"
+        self.source.run(f"""CREATE SCHEMA parts; CREATE TABLE t (id int, k {column}, PRIMARY KEY (id, k)) PARTITION BY {method} (k);
+            {"".join(f"CREATE TABLE parts.p{i} PARTITION OF t FOR VALUES {bound};" for i, bound in enumerate(bounds))}
+            CREATE TABLE parts.rest PARTITION OF t DEFAULT;
+            INSERT INTO t VALUES {", ".join(f"({i}, '{value}')" for i, value in enumerate(values))}""")
+        self.mirror(options, "--start-over", tables="ALL TABLES EXCLUDING TABLE 'parts\\..*'")
+        for i in range(len(bounds) + 1):
+            self.expect_rows("SELECT id FROM t ORDER BY id", *map(str, range(i, len(values))))
+            if i < len(bounds):
+                self.source.run(f"ALTER TABLE t DETACH PARTITION parts.p{i}" if i % 2 else f"DROP TABLE parts.p{i}")
+        self.assertEqual([len(rows) for rows in self.archives().values()], [] if options else [len(bounds)])
+        self.assertNotIn("is copied again", printed_by(self.process))
+
+    def test_the_rows_of_a_dropped_partition_are_deleted_without_a_copy(self):
+        bounds = [
+            "FROM ('2024-01-01') TO ('2024-02-01 12:00+02')",
+            "FROM (MINVALUE) TO ('2024-01-01')",
+            "FROM ('2025-01-01') TO (MAXVALUE)",
+        ]
+        self.check("timestamptz", bounds, ["2024-01-01", "2023-12-31 23:59:59.9", "2025-01-01", "2024-02-01 10:00"])
+
+    @long_only
+    def test_lists_and_negative_numbers(self):
+        self.check("bigint", ["IN (-1, 7)", "IN (5000000000)"], [-1, 5000000000, 0], self.EVOLVE)
+
+    @long_only
+    def test_a_partition_whose_range_has_rows_again_is_copied(self):
+        self.check("date", ["FROM ('2024-01-01') TO ('2024-02-01')"], ["2024-01-31", "2024-02-01"], self.EVOLVE)
+        create = "CREATE TABLE parts.p PARTITION OF t FOR VALUES FROM ('2025-01-01') TO ('2026-01-01')"
+        self.source.run(f"{create}; INSERT INTO t VALUES (2, '2025-01-01')")
+        self.expect_rows("SELECT id FROM t ORDER BY id", "1", "2")
+        self.source.run("BEGIN; DROP TABLE parts.p; INSERT INTO t VALUES (3, '2025-01-01'); COMMIT")
+        self.expect_rows("SELECT id FROM t ORDER BY id", "1", "3")
 
 
 class OnCluster(MirrorTest):

@@ -279,6 +279,33 @@ class InPostgres(UnloggedTest):
         ]
         self.run_randomly(changes + [fill] * 5, effort(6, 100))
 
+    def test_a_transaction_that_replaces_rows_without_logging_them_stays_whole(self):
+        """Each transaction moves an amount to the table `rest`. A trigger records every total that the job commits."""
+        self.server.run(f"""CREATE TABLE rest (n int); ALTER TABLE rest {self.FULL}; INSERT INTO rest VALUES (0);
+            CREATE TABLE stock (n int); ALTER TABLE stock {self.FULL}; INSERT INTO stock VALUES (10);
+            CREATE TABLE parts (n int) PARTITION BY LIST (n); ALTER TABLE parts {self.FULL};
+            {"".join(f"CREATE TABLE part_{n} PARTITION OF parts FOR VALUES IN ({n}); ALTER TABLE part_{n} {self.FULL};" for n in (1, 2))}
+            INSERT INTO parts VALUES (1), (2); CREATE TABLE totals (n bigint);
+            CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO totals SELECT sum(n) FROM seen; RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER noted AFTER INSERT OR UPDATE OR DELETE ON seen INITIALLY DEFERRED
+              FOR EACH ROW EXECUTE FUNCTION note()""")
+        tables = ["rest", "stock", "parts"]
+        self.script = "".join(f"CREATE TABLE {table} (n INT) WITH ({self.capture_options(table)});" for table in tables)
+        self.script += f"""CREATE TABLE seen (line STRING PRIMARY KEY NOT ENFORCED, n BIGINT) WITH ({self.server.options("seen")});
+            INSERT INTO seen SELECT line, SUM(n) FROM ({" UNION ALL ".join(f"SELECT '{name}' AS line, n FROM {name}" for name in tables)})
+            GROUP BY line;"""
+        self.restart()
+        swap = f"DROP TABLE stock; CREATE TABLE stock AS SELECT 6 AS n; ALTER TABLE stock {self.FULL}"
+        rewrite = "ALTER TABLE stock ALTER n TYPE int USING n - 1"
+        for change, rest in ("SELECT", 0), (swap, 4), (rewrite, 5), ("TRUNCATE part_1", 6), ("DROP TABLE part_2", 8):
+            self.server.run(f"BEGIN; {change}; UPDATE rest SET n = {rest}; COMMIT")
+            wanted = [str(rest)]
+            self.wait_for(self.job, lambda wanted=wanted: self.server.run("SELECT n FROM seen WHERE line = 'rest'") == wanted, change)
+        self.server.run("ALTER TABLE stock ADD m int; UPDATE stock SET m = n - 1")
+        self.server.run("BEGIN; UPDATE rest SET n = 9; ALTER TABLE stock RENAME n TO o; ALTER TABLE stock RENAME m TO n; COMMIT")
+        self.wait_for(self.job, lambda: self.server.run("SELECT n FROM seen ORDER BY line") == ["9", "4"], "the swap of columns")
+        self.assertEqual(self.server.run("SELECT DISTINCT n FROM totals"), ["13"])
+
     def test_an_edit_that_reads_fewer_columns_keeps_the_copy_and_one_that_reads_more_does_not(self):
         self.server.run(f"CREATE TABLE t (id int PRIMARY KEY, a int, b int); ALTER TABLE t {self.FULL}; INSERT INTO t VALUES (1, 2, 3)")
         self.declare({"t": ("a INT", "t", ["t"])})
