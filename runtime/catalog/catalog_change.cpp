@@ -54,6 +54,10 @@ std::vector<JobId> jobs_of_objects(const std::vector<CatalogObject>& objects) {
   return {jobs.begin(), jobs.end()};
 }
 
+ViewEdits::iterator pending_edit(ViewEdits& pending, const CatalogObject& view) {
+  return std::ranges::find_if(pending, [&](const ViewEdit& edit) { return edit.view.key() == view.key(); });
+}
+
 /// Whether a concurrent statement may have caused the failure, so that another attempt would see its effect.
 bool has_lost_race(const CatalogCommand& command, const CatalogFailure& failure) {
   const std::string state = failure.sqlstate();
@@ -69,17 +73,34 @@ CatalogAnswer CatalogChange::execute(const CatalogCommand& command, const std::s
   attempt(command, [&] {
     if (command.verb == CatalogCommand::Verb::Insert)
       tag += " 0 " + std::to_string(jobs_.insert(statement, {.name = command.names[0], .owner = own_name()}));
-    else if (command.verb == CatalogCommand::Verb::Drop) drop(command);
-    else define(command, statement);
+    else if (command.verb != CatalogCommand::Verb::Drop) define(command, statement);
+    else if (!defer_drop(command)) drop(command);
   });
   if (command.verb < CatalogCommand::Verb::Drop) session_.principal.audit(command.tag() + " " + command.names[0]);
   return {tag, {.notices = std::move(jobs_.notices())}};
 }
 
+/// A view whose job the transaction does not alter is dropped afterwards, so that jobs are not merged for that.
 CatalogAnswer CatalogChange::commit_pending() && {
-  const ViewEdits& edits = *session_.pending;
-  attempt({CatalogCommand::Verb::Alter, CatalogObject::Kind::MaterializedView, {edits.front().view.name}}, [&] { views_.apply(edits); });
-  return {"COMMIT", {.notices = std::move(jobs_.notices())}};
+  const ViewEdits& pending = *session_.pending;
+  ViewEdits together;
+  CatalogCommand later{CatalogCommand::Verb::Drop, CatalogObject::Kind::MaterializedView};
+  for (const ViewEdit& edit : pending) {
+    const auto alters_its_job = [&](const ViewEdit& other) { return !other.drops() && other.view.job == edit.view.job; };
+    if (std::ranges::any_of(pending, alters_its_job)) together.push_back(edit);
+    else later.names.push_back(edit.view.name);
+  }
+  if (!together.empty())
+    attempt({CatalogCommand::Verb::Alter, CatalogObject::Kind::MaterializedView, {together.front().view.name}},
+            [&] { views_.apply(together); });
+  for (const ViewEdit& edit : together) {
+    if (edit.drops()) audit_drop(edit.view);
+  }
+  std::vector<std::string> notices = std::move(jobs_.notices());
+  jobs_.notices().clear();
+  if (!later.names.empty()) attempt(later, [&] { drop(later); });
+  std::ranges::move(jobs_.notices(), std::back_inserter(notices));
+  return {"COMMIT", {.notices = std::move(notices)}};
 }
 
 void CatalogChange::attempt(const CatalogCommand& command, const std::function<void()>& change) {
@@ -99,7 +120,8 @@ void CatalogChange::attempt(const CatalogCommand& command, const std::function<v
 
 /// An object keeps its owner, and is planned with the owner's rights even if an administrator changes it.
 void CatalogChange::define(const CatalogCommand& command, const std::string& statement) {
-  const bool may_replace = command.verb == CatalogCommand::Verb::Alter || command.or_replace;
+  const bool is_pending = session_.pending != nullptr && pending_edit(*session_.pending, command.object()) != session_.pending->end();
+  const bool may_replace = command.verb == CatalogCommand::Verb::Alter || command.or_replace || is_pending;
   const std::optional<CatalogObject> old = may_replace ? catalog_.find(command.object()) : std::nullopt;
   if (old) check_owner(session_.principal, old->owner, old->label()).or_throw();
   const std::string owner = old ? old->owner : own_name();
@@ -122,10 +144,14 @@ void CatalogChange::define_view(const CatalogCommand& command, const std::string
   ViewEdits& pending = session_.pending != nullptr ? *session_.pending : none;
   const std::string owner = old ? old->owner : own_name();
   const bool has_dataflows = catalog_.enable_dataflows();
-  const sql::DefinitionPlan plan = jobs_.plan(statement, owner, {has_dataflows ? session_.dialect : "", shared_views_of(owner)});
+  const auto earlier = pending_edit(pending, command.object());
+  const bool was_dropped = earlier != pending.end() && earlier->drops();
+  if (was_dropped && command.verb == CatalogCommand::Verb::Alter)
+    throw Failure("there is no " + earlier->view.label(), earlier->view.undefined_state());
+  const sql::DefinitionPlan plan =
+      jobs_.plan(statement, owner, {has_dataflows ? session_.dialect : "", shared_views_of(owner), was_dropped});
   jobs_.notices() = plan.notices;
   if (plan.links.empty()) return;
-  const auto earlier = std::ranges::find_if(pending, [&](const ViewEdit& one) { return one.view.key() == command.object().key(); });
   if (earlier == pending.end() && old.has_value() == plan.replaces.empty())
     throw CatalogFailure("the object was changed concurrently; try again", kEntryChanged);
   ViewEdit edit{parse_links(plan.links).or_throw().defines.at(0),
@@ -136,6 +162,10 @@ void CatalogChange::define_view(const CatalogCommand& command, const std::string
                 plan.reads_topic};
   edit.view.owner = owner;
   edit.view.job = old ? old->job : 0;
+  for (const ViewEdit& other : pending) {
+    if (other.drops() && std::ranges::count(edit.view.reads, other.view.key()) > 0)
+      throw Failure("there is no " + other.view.label(), other.view.undefined_state());
+  }
   if (!has_dataflows) return views_.apply_as_script(edit);
   const bool breaks_dependent = !plan.broken_dependent.empty();
   if (session_.pending == nullptr && breaks_dependent)
@@ -157,7 +187,8 @@ std::vector<CatalogObject> CatalogChange::shared_views_of(const std::string& own
     for (const CatalogObject& view : links.defines) views[view.key()] = view;
   }
   for (const ViewEdit& edit : session_.pending != nullptr ? std::span(*session_.pending) : std::span<ViewEdit>()) {
-    if (edit.view.owner == owner) views[edit.view.key()] = edit.view;
+    if (edit.drops()) views.erase(edit.view.key());
+    else if (edit.view.owner == owner) views[edit.view.key()] = edit.view;
   }
   return map_values(views);
 }
@@ -223,6 +254,45 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
     }
   }
   return objects;
+}
+
+std::vector<CatalogLinks> CatalogChange::pending_links() {
+  std::vector<CatalogLinks> all = catalog_.links();
+  for (const ViewEdit& edit : *session_.pending) {
+    std::erase_if(all, [&](const CatalogLinks& links) { return links.stored() != nullptr && links.stored()->key() == edit.view.key(); });
+    if (!edit.drops()) all.push_back({.job = edit.view.job, .defines = {edit.view}});
+  }
+  for (CatalogLinks& user : all) {
+    if (user.stored() == nullptr || pending_edit(*session_.pending, *user.stored()) == session_.pending->end()) continue;
+    for (const CatalogLinks& links : all) {
+      const auto is_read = [&](const CatalogObject& object) { return std::ranges::count(user.stored()->reads, object.key()) > 0; };
+      std::ranges::copy_if(links.defines, std::back_inserter(user.uses), is_read);
+    }
+  }
+  return all;
+}
+
+bool CatalogChange::defer_drop(const CatalogCommand& command) {
+  const bool defers = session_.pending != nullptr && (session_.defers_edits || !session_.pending->empty());
+  if (!defers || command.kind != CatalogObject::Kind::MaterializedView) return false;
+  ViewEdits& pending = *session_.pending;
+  const std::vector<CatalogObject> objects = objects_to_drop(command, pending_links());
+  for (const CatalogObject& object : objects) {
+    if (object.kind == CatalogObject::Kind::MaterializedView) continue;
+    throw Failure("the drop of " + object.label() + " cannot wait for COMMIT; drop it before the transaction",
+                  sqlstate::kFeatureNotSupported);
+  }
+  for (const CatalogObject& object : objects) {
+    ViewEdit edit{{object.kind, object.name, object.owner}, object.definition};
+    edit.view.job = object.job;
+    if (const auto earlier = pending_edit(pending, object); earlier != pending.end()) {
+      edit.old_definition = earlier->old_definition;
+      pending.erase(earlier);
+    }
+    if (!edit.creates()) pending.push_back(std::move(edit));
+  }
+  if (!session_.defers_edits) jobs_.notices().emplace_back("the change waits for COMMIT, like the earlier one");
+  return true;
 }
 
 void CatalogChange::drop(const CatalogCommand& command) {

@@ -31,6 +31,10 @@ class CatalogChange {
   void define_secret(const CatalogCommand& command, const CatalogObject& secret);
   void store(const CatalogLinks& links, const std::string& replaced_name);
   void drop(const CatalogCommand& command);
+  /// Returns false, without an effect, unless it drops materialized views in a transaction that defers its edits.
+  bool defer_drop(const CatalogCommand& command);
+  /// Returns the links of each object, as they are after the session's pending edits.
+  std::vector<CatalogLinks> pending_links();
   /// Returns the named objects, with their dependents if the command cascades.
   std::vector<CatalogObject> objects_to_drop(const CatalogCommand& command, const std::vector<CatalogLinks>& all);
   /// Drops the objects in the order of their dependencies. Returns the jobs that it has cancelled.

@@ -139,19 +139,20 @@ auto CatalogJobs::retry_while_busy(const Call& call) const {
 sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::string& owner, const PlanContext& context) {
   api::ScriptRequest request = owned_script(statement, owner, session_.time_zone);
   request.options[kDialectOption] = context.dialect;
+  if (context.replaces) request.options[kReplacesOption] = "true";
   request.options[kOwnViewsOption] = links_text(CatalogLinks{.defines = context.views});
   const auto planned = retry_while_busy([&] { return scripts_.define(request); });
   throw_script_errors(*planned);
   return api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
 }
 
-CatalogLinks CatalogJobs::plan_suspension(const api::JobInfo& failed) {
-  const api::ScriptRequest request{.script = failed.details.value_or(ErrorDetails()).operator_name,
+SuspensionPlan CatalogJobs::plan_suspension(const api::JobInfo& failed) {
+  const api::ScriptRequest request{.script = api::to_json(failed.details.value_or(ErrorDetails())),
                                    .name = bundles_.file(failed.bundle).or_throw().string(),
                                    .options = failed.options};
   const auto planned = retry_while_busy([&] { return scripts_.plan_suspension(request); });
   throw_script_errors(*planned);
-  return parse_links(planned->printed).or_throw();
+  return api::from_json<SuspensionPlan>(planned->printed).or_throw();
 }
 
 api::SubmitRequest CatalogJobs::pack(api::ScriptRequest script, const std::function<void(CatalogLinks&)>& edit_links) {

@@ -13,6 +13,7 @@
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/dataflow_choice.hpp>
 #include <weir/shell/script_server.hpp>
+#include <weir/shell/view_suspension.hpp>
 #include <weir/sql/definition_plan.hpp>
 
 namespace weir::shell {
@@ -26,10 +27,10 @@ class CatalogJobs {
   struct PlanContext {
     std::string dialect = {};               // as in sql::DefinitionOptions
     std::vector<CatalogObject> views = {};  // the stored views that the statement's view could share a job with
+    bool replaces = false;                  // as in sql::DefinitionOptions
   };
   sql::DefinitionPlan plan(const std::string& statement, const std::string& owner, const PlanContext& context);
-  /// Returns the views that the failure of a dataflow affects; see view_suspension.hpp.
-  CatalogLinks plan_suspension(const api::JobInfo& failed);
+  SuspensionPlan plan_suspension(const api::JobInfo& failed);
   /// These two store the bundle of a job that maintains views.
   api::SubmitRequest pack_dataflow(const Dataflow& dataflow, const std::string& script);
   api::SubmitRequest pack_view_script(const CatalogObject& view, const std::string& script);

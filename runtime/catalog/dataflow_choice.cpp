@@ -31,6 +31,7 @@ void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> 
   for (auto view = std::ranges::find_if(views, can_resume); view != views.end(); view = std::ranges::find_if(views, can_resume)) {
     view->failure.clear();
     view->layout.clear();
+    view->is_partial = false;
     resumed.insert(view->key());
     suspended.erase(view->key());
   }
@@ -83,7 +84,7 @@ class DataflowChooser {
       throw CatalogFailure(edit.view.label() + " was changed concurrently; try again", kEntryChanged);
     if (edit.view.owner != owner_) throw CatalogFailure("the views of one transaction must have the same owner", http::kBadRequest);
     if (job == all_.end()) return;
-    if (edit.view.reads.empty() && job->defines.size() > 1) {
+    if (!edit.drops() && edit.view.reads.empty() && job->defines.size() > 1) {
       throw CatalogFailure("the new settings need a job of their own, but " + edit.view.label() + " shares job " +
                                std::to_string(job->job) + " with other views; drop it, and create it again",
                            http::kConflict);
@@ -98,9 +99,11 @@ class DataflowChooser {
 
   std::uint64_t newest_job() const { return all_.empty() ? 0 : std::ranges::max_element(all_, {}, &CatalogLinks::job)->job; }
 
+  static bool reads_view_of(const CatalogObject& view, const CatalogLinks& links) {
+    return std::ranges::any_of(view.reads, [&](const std::string& key) { return links.defined(key) != nullptr; });
+  }
   bool reads_view_of(const CatalogLinks& links) const {
-    const auto is_its_view = [&](const std::string& key) { return links.defined(key) != nullptr; };
-    return std::ranges::any_of(edits_, [&](const ViewEdit& edit) { return std::ranges::any_of(edit.view.reads, is_its_view); });
+    return std::ranges::any_of(edits_, [&](const ViewEdit& edit) { return reads_view_of(edit.view, links); });
   }
 
   bool reads_ended_job() const {
@@ -120,8 +123,7 @@ class DataflowChooser {
 
   void add_jobs_of_views(const CatalogObject& view, Jobs& jobs) const {
     for (const CatalogLinks& links : all_) {
-      const auto is_its_view = [&](const std::string& key) { return links.defined(key) != nullptr; };
-      if (may_join(links) && std::ranges::any_of(view.reads, is_its_view)) add(jobs, links);
+      if (may_join(links) && reads_view_of(view, links)) add(jobs, links);
     }
   }
 
@@ -179,6 +181,10 @@ class DataflowChooser {
     std::set<std::string> resumed;
     for (const ViewEdit& edit : edits_) {
       const auto old = std::ranges::find(made.views, edit.view.key(), &CatalogObject::key);
+      if (edit.drops()) {
+        made.views.erase(old);
+        continue;
+      }
       if (old != made.views.end() && !old->failure.empty()) resumed.insert(old->key());
       (old != made.views.end() ? *old : made.views.emplace_back()) = edit.view;
     }

@@ -6,7 +6,6 @@
 #include <weir/shell/catalog_failure.hpp>
 #include <weir/shell/view_changes.hpp>
 #include <weir/wire/message.hpp>
-#include <weir/wire/view_reader_messages.hpp>
 
 namespace weir::shell {
 namespace {
@@ -31,7 +30,7 @@ void DataflowSupervisor::inspect() {
   const std::vector<wire::ViewJob> jobs = wire::decode<wire::ViewJobs>(body_or_throw(listed)).or_throw().jobs;
   std::erase_if(handled_, [&](const auto& one) { return std::ranges::count(jobs, one.first, &wire::ViewJob::id) == 0; });
   for (const wire::ViewJob& job : jobs) {
-    if (job.has_failed && job.views.size() > 1) handle_failure(job.id);
+    if (job.has_failed && job.views.size() > 1) handle_failure(job);
   }
   if (jobs.size() < 2 || inspections_ % kInspectionsPerSweep != 0) return;
   const CatalogSession session{Principal::administrator()};
@@ -39,15 +38,17 @@ void DataflowSupervisor::inspect() {
   ViewChanges(catalog_, changes).retire_superseded();
 }
 
-void DataflowSupervisor::handle_failure(std::uint64_t job) {
+void DataflowSupervisor::handle_failure(const wire::ViewJob& stored) {
+  const std::uint64_t job = stored.id;
   const CatalogSession session{Principal::administrator()};
   CatalogJobs changes(routes_, scripts_, session);
   const api::JobInfo failed = changes.info_of(job);
-  if (failed.status != "failed" || handled_.contains({job, failed.attempt})) return;
+  const bool is_same_failure = failed.status == "failed" && failed.newest_checkpoint && failed.newest_checkpoint->id == stored.checkpoint;
+  if (!is_same_failure || handled_.contains({job, failed.attempt})) return;
   const std::vector<CatalogLinks> all = catalog_.job_links();
   try {
     if (const auto links = std::ranges::find(all, job, &CatalogLinks::job); links != all.end() && links->is_dataflow())
-      ViewChanges(catalog_, changes).suspend(*links);
+      ViewChanges(catalog_, changes).suspend(*links, stored);
   } catch (const Failure&) {
     const CatalogFailure failure = current_catalog_failure();
     if (failure.status() >= http::kUnavailable || failure.sqlstate() == sqlstate::kSerializationFailure.code) throw;

@@ -9,6 +9,7 @@
 #include <weir/node/repeating_thread.hpp>
 #include <weir/shell/cluster_catalog.hpp>
 #include <weir/shell/script_server.hpp>
+#include <weir/wire/view_reader_messages.hpp>
 
 namespace weir::shell {
 
@@ -19,7 +20,7 @@ class DataflowSupervisor {
 
  private:
   void inspect();
-  void handle_failure(std::uint64_t job);
+  void handle_failure(const wire::ViewJob& stored);
 
   const HttpRoutesOptions& routes_;
   ScriptServer& scripts_;

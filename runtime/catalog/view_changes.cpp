@@ -47,6 +47,10 @@ api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const 
   }
   if (const auto names = sql::confirmed_states(settings, sql::kAcceptPrefix); !names.empty()) request.accept = names;
   if (const auto names = sql::confirmed_states(settings, sql::kDropStatePrefix); !names.empty()) request.drop_state = names;
+  for (const ViewEdit& edit : edits) {
+    if (edit.drops())
+      (request.drop_state ? *request.drop_state : request.drop_state.emplace()).push_back(std::string(kViewPrefix) + edit.view.name);
+  }
   return request;
 }
 
@@ -152,7 +156,11 @@ std::string ViewChanges::try_to_share(const Dataflow& dataflow, const ViewEdits&
   std::optional<CatalogJobs::Upgrade> upgrade;
   try {
     api::ChangeRequest request = view_upgrade_request(pack(dataflow, edits), dataflow, edits);
-    if (creates_views(edits) && request.parallelism <= jobs_.info_of(dataflow.job).parallelism) request.parallelism.reset();
+    if (creates_views(edits) || !request.parallelism) {  // neither a new view nor a merge lowers the parallelism of any view
+      for (const CatalogLinks::Version& merged : dataflow.replaces)
+        request.parallelism = std::max(request.parallelism.value_or(0), jobs_.info_of(merged.job).parallelism);
+      if (request.parallelism == jobs_.info_of(dataflow.job).parallelism) request.parallelism.reset();
+    }
     upgrade = request_upgrade(dataflow, request);
   } catch (const Failure&) {
     const CatalogFailure failure = current_catalog_failure();
@@ -239,23 +247,26 @@ bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys
   return false;
 }
 
-void ViewChanges::suspend(const CatalogLinks& failed) {
+void ViewChanges::suspend(const CatalogLinks& failed, const wire::ViewJob& stored) {
   const api::JobInfo job = jobs_.info_of(failed.job);
-  const CatalogLinks affected = jobs_.plan_suspension(job);
+  SuspensionPlan plan = jobs_.plan_suspension(job);
+  const CatalogLinks affected = parse_links(plan.links).or_throw();
   Dataflow rest = Dataflow::of(failed);
   for (CatalogObject& view : rest.views) {
     const CatalogObject* suspended = affected.defined(view.key());
     if (suspended == nullptr) continue;
     view.failure = sql::shortened(job.message, kLongestStoredFailure);
     view.layout = suspended->layout;
+    view.is_partial = !stored.is_cut;
   }
   api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});
   // If the other views need no backfill, all state that the new plan lacks belongs to the suspended ones.
   request.dry_run = true;
   for (const api::Note& note : jobs_.request_upgrade(failed.job, request).change.details.value_or(StateNotes())) {
     if (note.is(note_code::kNoBackfill)) throw Failure(note.text);
-    if (note.is(note_code::kRemoved)) (request.drop_state ? *request.drop_state : request.drop_state.emplace()).push_back(note.subject);
+    if (note.is(note_code::kRemoved)) plan.operators.push_back(note.subject);
   }
+  request.drop_state = std::move(plan.operators);
   request.dry_run = false;
   jobs_.await_upgrade(jobs_.request_upgrade(failed.job, request), "the views were not suspended");
 }

@@ -7,6 +7,7 @@
 
 #include <weir/shell/catalog_jobs.hpp>
 #include <weir/shell/dataflow_choice.hpp>
+#include <weir/wire/view_reader_messages.hpp>
 
 namespace weir::shell {
 
@@ -15,14 +16,15 @@ class ViewChanges {
   /// Both arguments must outlive this object.
   ViewChanges(ClusterCatalog& catalog, CatalogJobs& jobs) : catalog_(catalog), jobs_(jobs) {}
 
-  /// Applies all edits in one change. Fails with kEntryChanged if one of their views has changed since it was planned.
+  /// Applies all edits in one change. Fails with kEntryChanged if one of their views has changed since it was planned. A view
+  /// can be dropped only together with an ALTER in the same job.
   void apply(const ViewEdits& edits);
   /// The same while a node of an earlier release may have to run the view. The edit has the whole script of a job for this view alone.
   void apply_as_script(const ViewEdit& edit);
   /// Removes these views from their job, and cancels it if it has no others. Returns true in that case.
   bool drop(std::uint64_t job, const std::set<std::string>& keys);
   /// Restarts a failed dataflow without the views that its failure affects.
-  void suspend(const CatalogLinks& failed);
+  void suspend(const CatalogLinks& failed, const wire::ViewJob& stored);
   /// Ends the jobs whose views have moved to another job.
   void retire_superseded();
 

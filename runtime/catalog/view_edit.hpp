@@ -1,4 +1,4 @@
-// A CREATE or ALTER of a stored materialized view that has been planned, but has not taken effect. A value.
+// A CREATE, ALTER or DROP of a stored materialized view that has been planned, but has not taken effect. A value.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 namespace weir::shell {
 
 struct ViewEdit {
-  CatalogObject view;               // with its new definition
+  CatalogObject view;               // with its new definition, which is empty for a DROP
   std::string old_definition = {};  // empty for a new view
 
   // These are as in sql::DefinitionPlan.
@@ -20,6 +20,7 @@ struct ViewEdit {
   bool reads_topic = false;
 
   bool creates() const { return old_definition.empty(); }
+  bool drops() const { return view.definition.empty(); }
 };
 
 using ViewEdits = std::vector<ViewEdit>;

@@ -34,6 +34,7 @@ void append_link_details(std::string& text, const CatalogObject& view) {
   for (const std::string& source : view.sources) append_link_record(text, {"A", "source", source});
   if (!view.failure.empty()) append_link_record(text, {"A", "failure", view.failure});
   if (!view.layout.empty()) append_link_record(text, {"A", "layout", view.layout});
+  if (view.is_partial) append_link_record(text, {"A", "partial", "true"});
 }
 
 /// Ignores the details of later releases.
@@ -42,6 +43,7 @@ void add_link_detail(CatalogObject& view, const std::string& name, const std::st
   if (name == "source") view.sources.push_back(value);
   if (name == "failure") view.failure = value;
   if (name == "layout") view.layout = value;
+  if (name == "partial") view.is_partial = true;
 }
 
 void append_linked_objects(std::string& text, const std::string& role, const std::vector<CatalogObject>& objects) {

@@ -4,7 +4,7 @@
 //
 //   links  := job "," name "," ";" (("D" | "U") "," object ";" detail*)* ("R," job "," digest ",;")*     defined, used and replaced
 //   object := kind "," name "," owner "," job "," definition "," (column "," type ",")*        the texts are percent-encoded
-//   detail := "A," ("reads" | "source" | "failure" | "layout") "," value ",;"
+//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial") "," value ",;"
 //   list   := (links "\n")*
 //
 // Only a dataflow has details and replaced links, which releases before 0.22 cannot read. A dataflow is a job that maintains stored
@@ -47,6 +47,7 @@ struct CatalogObject {
   std::vector<std::string> sources = {};  // identify the sources of the tables among those
   std::string failure = {};               // if not empty, why it is suspended: it keeps its rows, but no longer changes
   std::string layout = {};                // of the rows of a suspended view; see sql/suspended_view.hpp
+  bool is_partial = false;                // it was suspended at a checkpoint that queries must not see
 
   bool is_relation() const { return kind != Kind::Function && kind != Kind::Secret; }
   bool is_of_script() const { return kind == Kind::MaterializedView && definition.empty(); }

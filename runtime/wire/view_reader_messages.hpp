@@ -34,8 +34,9 @@ struct ViewJob {
   std::vector<std::string> views = {};            // in that checkpoint
   std::vector<std::string> incomplete = {};       // the operators of the views and sinks that have missed a backfill
   std::map<std::string, std::string> stale = {};  // a notice for each view that no longer follows its tables
+  std::vector<std::string> partial = {};          // those among them that cannot be read
 };
-WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale);
+WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale, partial);
 
 struct ViewJobs {
   std::vector<ViewJob> jobs;

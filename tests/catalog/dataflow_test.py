@@ -10,7 +10,9 @@ from datetime import UTC, datetime, timedelta
 
 from catalogs import BY_REST, BY_SHOP, CatalogTest
 from effort import long_only
+from mysql_server import MySql
 from run import SECONDS
+from servers import PASSWORD, Database
 from tokens import ADMIN_TOKEN
 
 needs_psql = unittest.skipUnless(shutil.which("psql"), "needs psql")
@@ -19,6 +21,7 @@ needs_psql = unittest.skipUnless(shutil.which("psql"), "needs psql")
 class DataflowTest(CatalogTest):
     def setUp(self):
         super().setUp()
+        self.environment["SHOP_PASSWORD"] = PASSWORD
         self.start_cluster()
         self.written = 0
 
@@ -118,12 +121,14 @@ class Sharing(DataflowTest):
         own = "WITH ('dataflow' = 'own')"
         self.sql(f"CREATE MATERIALIZED VIEW by_shop {own} AS {BY_SHOP}; CREATE MATERIALIZED VIEW by_rest AS {BY_REST}")
         self.await_by_rest()
+        self.weir("rescale", "by_rest", "2")
         self.weir("stop", "by_shop", "--wait")
         self.wait_until(lambda: "whose job 1 is stopped" in str(self.attempt("TABLE by_rest")), "the notice")
         script = self.script("same.sql", f"CREATE MATERIALIZED VIEW by_rest AS {BY_REST};")
         self.assertIn("will belong to the new script", self.weir("upgrade", "by_rest", script, "--dry-run"))
         self.sql("ALTER MATERIALIZED VIEW by_shop SET ('dataflow' = 'shared')")
         self.assertEqual(self.views_by_job(), [["by_rest", "by_shop"]])
+        self.assertEqual(self.api("admin", "GET", "jobs/1")["parallelism"], 2)
         self.refused(f"ALTER MATERIALIZED VIEW by_rest SET {own[5:]}", "shares job 1")
         self.sell()
         self.await_by_rest()
@@ -161,8 +166,91 @@ class Sharing(DataflowTest):
         self.assertNotIn("not rolled back", errors)
         self.assertEqual(self.views_by_job(), [["a", "b"]])
 
+    @needs_psql
+    def test_a_transaction_drops_views_at_its_commit(self):
+        self.create_table("t", "k INT, x INT")
+        self.write("t", {"k": 1, "x": 4})
+        self.sql("""CREATE MATERIALIZED VIEW a AS SELECT k, x FROM t; CREATE MATERIALIZED VIEW b AS SELECT x FROM a;
+            CREATE MATERIALIZED VIEW c AS SELECT k FROM a""")
+        rows, errors = self.psql("""SET weir.transactional_ddl = on;
+            BEGIN; DROP MATERIALIZED VIEW a CASCADE; ROLLBACK; TABLE b;
+            BEGIN; DROP MATERIALIZED VIEW b; CREATE MATERIALIZED VIEW d AS TABLE b; ROLLBACK;
+            BEGIN; CREATE MATERIALIZED VIEW d AS TABLE b; DROP MATERIALIZED VIEW b; ROLLBACK;
+            BEGIN; DROP MATERIALIZED VIEW b, c; ALTER MATERIALIZED VIEW a AS SELECT k FROM t;
+              CREATE MATERIALIZED VIEW c AS SELECT k + 1 FROM a; TABLE b; COMMIT; TABLE c;
+            BEGIN; CREATE MATERIALIZED VIEW d AS TABLE a; DROP MATERIALIZED VIEW c, d; COMMIT;""")
+        self.assertEqual(rows, ["4", "4", "2"], errors)
+        self.assertRegex(errors, "(?s)ERROR.*there is no materialized view 'b'.*ERROR.*'b' is used by")
+        self.assertEqual(errors.count("ERROR"), 2, errors)
+        self.assertNotIn("not rolled back", errors)
+        self.assertEqual(self.views_by_job(), [["a"]])
+
 
 class Failures(DataflowTest):
+    def check_faults_of_tables(self, server, prepare=""):
+        """The tables share one source."""
+
+        def stale_views():
+            return [view for view in views if self.attempt(f"TABLE {view}").get("notices", ["unavailable"])]
+
+        views = {"sums": "SELECT SUM(x) FROM a", "ids": "SELECT COUNT(*) FROM a", "others": "SELECT SUM(x) FROM b", "rest": "TABLE c"}
+        for table in "abc":
+            server.run(f"CREATE TABLE {table} (id int PRIMARY KEY, x int); {prepare.format(table)} INSERT INTO {table} VALUES (1, 2)")
+            options = server.capture_options(table).replace(f"'slot.name' = '{table}', ", "")
+            self.sql(f"CREATE TABLE {table} (id INT PRIMARY KEY NOT ENFORCED, x INT{' NOT NULL' * (table == 'b')}) WITH ({options})")
+        for view, query in views.items():
+            self.sql(f"CREATE MATERIALIZED VIEW {view} AS {query}")
+        self.assertEqual(len(self.views_by_job()), 1)
+        server.run("ALTER TABLE a DROP x; INSERT INTO a VALUES (2)")
+        self.await_rows("TABLE ids", [[2]])
+        self.wait_until(lambda: stale_views() == ["sums"], "the suspension of one view")
+        server.run("INSERT INTO b VALUES (2, NULL); INSERT INTO a VALUES (3)")
+        self.await_rows("TABLE ids", [[3]])
+        self.wait_until(lambda: stale_views() == ["sums", "others"], "the suspension of another view")
+        self.assertEqual(self.sql("SELECT * FROM sums, others"), [["2", "2"]])
+        self.sql("CREATE MATERIALIZED VIEW more AS TABLE rest; DROP MATERIALIZED VIEW more")
+        server.run("ALTER TABLE a ADD x int DEFAULT 5; UPDATE b SET x = 7")
+        self.sql("ALTER MATERIALIZED VIEW sums REFRESH; ALTER MATERIALIZED VIEW others REFRESH")
+        server.run("UPDATE c SET x = 9")
+        self.await_rows("SELECT * FROM sums, others, rest", [[15, 14, 1, 9]])
+        self.wait_until(lambda: not stale_views(), "the end of the notices")
+
+    def test_a_failed_source_suspends_only_its_readers(self):
+        for table in "ab":
+            self.create_table(table, "x INT")
+            self.write(table, {"x": 1})
+        self.sql("CREATE MATERIALIZED VIEW one AS SELECT SUM(x) FROM a; CREATE MATERIALIZED VIEW two AS SELECT COUNT(*) FROM one, b")
+        self.write("b", "not an object")
+        self.wait_until(lambda: "has failed" in str(self.attempt("TABLE two").get("notices")), "the suspension")
+        self.write("a", {"x": 2})
+        self.await_rows("TABLE one", [[3]])
+        (self.folder / "b" / "3.json").write_text('{"x": 2}\n')
+        self.sql("ALTER MATERIALIZED VIEW two REFRESH")
+        self.await_rows("TABLE two", [[2]])
+
+    def test_a_fault_of_a_postgres_table_suspends_only_its_readers(self):
+        self.check_faults_of_tables(Database(), "ALTER TABLE {} REPLICA IDENTITY FULL;")
+
+    def test_a_view_that_is_suspended_inside_a_snapshot_cannot_be_read_and_can_be_dropped(self):
+        server = Database()
+        for table in "ab":
+            server.run(f"CREATE TABLE {table} (id int PRIMARY KEY, x int); ALTER TABLE {table} REPLICA IDENTITY FULL")
+            options = server.capture_options(table).replace(f"'slot.name' = '{table}', ", "")
+            self.sql(f"CREATE TABLE {table} (id INT PRIMARY KEY NOT ENFORCED, x INT) WITH ({options})")
+        server.run("INSERT INTO a SELECT i, 1 FROM generate_series(1, 60000) i")
+        self.sql("CREATE MATERIALIZED VIEW sums AS SELECT SUM(x) FROM a; CREATE MATERIALIZED VIEW rest AS TABLE b")
+        server.run("ALTER TABLE a ALTER x TYPE bigint; INSERT INTO a VALUES (99999, 9000000000); INSERT INTO b VALUES (1, 2)")
+        self.await_rows("TABLE rest", [[1, 2]])
+        self.wait_until(lambda: "is stale" in str(self.attempt("TABLE sums")), "the suspension")
+        result = self.attempt("TABLE sums")  # it depends on whether a checkpoint has fallen into the snapshot
+        self.assertTrue(result.get("rows") == [["60000"]] or "only a part" in result.get("error", ""), result)
+        self.sql("DROP MATERIALIZED VIEW sums")
+        self.assertEqual(self.views_by_job(), [["rest"]])
+
+    @long_only
+    def test_a_fault_of_a_mysql_table_suspends_only_its_readers(self):
+        self.check_faults_of_tables(MySql())
+
     def test_a_failing_view_is_suspended_with_its_dependents(self):
         self.create_table("t", "k INT, x INT")
         self.write("t", {"k": 1, "x": 5})

@@ -15,16 +15,17 @@ class StaleViewFinder {
       if (!links) continue;
       for (CatalogObject& view : links->defines) view.job = id;
       for (const CatalogLinks& part : links->by_object()) {
-        for (const CatalogObject& view : part.defines) views_[{id, view.key()}] = {view.name, !view.failure.empty(), part.uses};
+        for (const CatalogObject& view : part.defines)
+          views_[{id, view.key()}] = {view.name, !view.failure.empty(), view.is_partial, part.uses};
       }
     }
   }
 
-  std::map<JobId, std::map<std::string, std::string>> run() {
-    std::map<JobId, std::map<std::string, std::string>> notices;
+  std::map<JobId, std::map<std::string, StaleView>> run() {
+    std::map<JobId, std::map<std::string, StaleView>> notices;
     for (auto& [id, view] : views_) {
       if (const std::string& cause = cause_of(view); !cause.empty())
-        notices[id.first][view.name] = "materialized view '" + view.name + "' is stale, because " + cause;
+        notices[id.first][view.name] = {"materialized view '" + view.name + "' is stale, because " + cause, view.is_partial};
     }
     return notices;
   }
@@ -33,6 +34,7 @@ class StaleViewFinder {
   struct View {
     std::string name;
     bool is_suspended = false;
+    bool is_partial = false;
     std::vector<CatalogObject> uses = {};
     std::optional<std::string> cause = {};  // once it is known; empty if the view is current
   };
@@ -64,6 +66,6 @@ class StaleViewFinder {
 
 }  // namespace
 
-std::map<JobId, std::map<std::string, std::string>> stale_views(const ClusterState& state) { return StaleViewFinder(state).run(); }
+std::map<JobId, std::map<std::string, StaleView>> stale_views(const ClusterState& state) { return StaleViewFinder(state).run(); }
 
 }  // namespace weir

@@ -9,7 +9,12 @@
 
 namespace weir {
 
-/// Returns a notice for the readers of each such view, by job and by the view's name.
-std::map<JobId, std::map<std::string, std::string>> stale_views(const ClusterState& state);
+struct StaleView {
+  std::string notice;       // for its readers
+  bool is_partial = false;  // as in CatalogObject
+};
+
+/// By job and by the view's name.
+std::map<JobId, std::map<std::string, StaleView>> stale_views(const ClusterState& state);
 
 }  // namespace weir

@@ -10,6 +10,12 @@ constexpr std::uint32_t kChangeTries = 3;
 constexpr Duration kBetweenChangeTries{1000};  // a disk that is full, or a node that is away, stays so for a while
 constexpr Duration kBetweenLooksAtSinks{100};  // a sink that begins to wait for its server tells nobody
 
+bool is_source_in(const JobShape& shape, const std::string& name) {
+  return std::ranges::any_of(shape.vertices, [&](const ShapeVertex& vertex) {
+    return vertex.operators.front().name == name && vertex.operators.front().kind == GraphNode::Kind::Source;
+  });
+}
+
 }  // namespace
 
 void ChangeDriver::begin(WantedChange wanted) {
@@ -84,7 +90,10 @@ void ChangeDriver::copied(std::uint64_t bytes, ProcessingTime now) {
 /// its address; the rows are state, which the successor receives.
 void ChangeDriver::switch_over(ProcessingTime now) {
   const bool publishes_first = (wanted_.new_code || wanted_.drops_state) && supervisor_.owes();
-  const std::string waits = publishes_first ? waits_text(environment_.operators()) : "";
+  std::vector<OperatorFigures> operators = publishes_first ? environment_.operators() : std::vector<OperatorFigures>();
+  if (wanted_.drops_state)
+    std::erase_if(operators, [&](const OperatorFigures& one) { return is_source_in(supervisor_.shape(), one.name); });
+  const std::string waits = waits_text(operators);
   if (wanted_.shadow) {
     stage_ = Stage::Comparing;
     enter("shadowing");

@@ -36,7 +36,10 @@ void get_view_jobs(const LeaderCall& asked) {
       job.status = to_text(live->phase);
     if (const auto marks = record.plan.options.find(backfill::kSinksOption); marks != record.plan.options.end())
       job.incomplete = backfill::incomplete_results(marks->second);
-    job.stale = std::move(stale[id]);
+    for (const auto& [name, view] : stale[id]) {
+      job.stale[name] = view.notice;
+      if (view.is_partial) job.partial.push_back(name);
+    }
     if (record.manifests.empty()) continue;
     job.is_cut = is_cut_through_views(record.manifests.front());
     for (const OperatorParts& stored : record.manifests.front().operators) {

@@ -108,6 +108,11 @@ void ViewDirectory::add_listed(ViewSurvey& survey, const wire::ViewJob& listed) 
   job.name = listed.name;
   job.incomplete = listed.incomplete;
   job.stale = listed.stale;
+  for (SurveyedView& view : job.views) {
+    if (std::ranges::count(listed.partial, view.name) == 0) continue;
+    view.refusal = "it has only a part of a source transaction or snapshot, and " + listed.stale.at(view.name);
+    view.refusal_code = error_codes::kJobFailed;
+  }
   if (listed.has_failed) {
     if (!responds) job = stored_.describe(listed);
     return;

@@ -66,8 +66,10 @@ class ScriptReporter {
       script_.code = code;
       script_.stored_objects = [views = take_option(kOwnViewsOption)] { return objects_with_views(views); };
       script_.continues = [this](const sql::ScriptSettings&) { return request_.continues.value_or(false); };
-      if (use_ == ScriptUse::Define)
-        return {{.printed = api::to_json(sql::plan_definition(script_, connectors, {store_code_file, take_option(kDialectOption)}))}};
+      if (use_ == ScriptUse::Define) {
+        const sql::DefinitionOptions options{store_code_file, take_option(kDialectOption), !take_option(kReplacesOption).empty()};
+        return {{.printed = api::to_json(sql::plan_definition(script_, connectors, options))}};
+      }
       find_placeholders();
       if (errors.empty()) add(plan_with_options(script_, Options(request_.options), connectors));
       if (use_ == ScriptUse::Pack) report_.files = code->archive();

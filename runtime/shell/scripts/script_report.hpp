@@ -18,6 +18,7 @@ enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M'
 /// links_text() writes them. They do not become options of the job.
 inline constexpr const char* kDialectOption = "weir.catalog.dialect";
 inline constexpr const char* kOwnViewsOption = "weir.catalog.views";
+inline constexpr const char* kReplacesOption = "weir.catalog.replaces";  // not empty for DefinitionOptions::replaces
 
 /// Planning time is quadratic in the parallelism, since every task is connected to every receiver.
 inline constexpr std::uint32_t kMostShownParallelism = 1024;

@@ -1,12 +1,17 @@
 #include <weir/shell/view_suspension.hpp>
 
 #include <algorithm>
+#include <ranges>
 
+#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/node/admin_api.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/shell/backfill_job.hpp>
 #include <weir/shell/sql_support.hpp>
 #include <weir/sql/job_relations.hpp>
+#include <weir/sql/optimiser.hpp>
+#include <weir/sql/scan.hpp>
 #include <weir/sql/sink.hpp>
 #include <weir/sql/suspended_view.hpp>
 
@@ -26,14 +31,50 @@ std::set<NodeId> operators_after(const JobGraph& graph, const std::string& name)
 
 std::string key_of_view(const sql::Sink& view) { return CatalogObject{CatalogObject::Kind::MaterializedView, view.name()}.key(); }
 
-/// Returns keys. A view that reads a failed one is affected even if it does not use the columns whose computation has failed.
-std::set<std::string> views_affected_by(const sql::ScriptJob& job, const std::string& failed_operator) {
-  const sql::JobRelations& relations = *job.planned.relations;
-  const std::set<NodeId> operators = operators_after(job.planned.graph, failed_operator);
-  std::set<std::string> keys;
-  for (const sql::RelationPtr& sink : relations.sinks) {
-    if (operators.contains(relations.streams.at(sink.get()).node)) keys.insert(key_of_view(static_cast<const sql::Sink&>(*sink)));
+/// Whether the sink reads the table that is at fault. Unless `column` is empty, it must also need that column.
+bool reads_table(const sql::RelationPtr& sink, const std::string& table, const std::string& column) {
+  std::map<const sql::Relation*, std::set<std::uint32_t>> wanted;
+  const sql::Relations relations = sql::inputs_first({sink});
+  for (const sql::RelationPtr& relation : std::views::reverse(relations)) {
+    const std::set<std::uint32_t>& own = wanted[relation.get()];
+    const std::vector<sql::ColumnList> needed = relation->needs({own.begin(), own.end()});
+    for (std::size_t input = 0; input < needed.size(); ++input)
+      wanted[&relation->input(input)].insert(needed[input].begin(), needed[input].end());
+    const auto* scan = dynamic_cast<const sql::Scan*>(relation.get());
+    if (scan == nullptr || scan->table().table.connected.spec().name != table) continue;
+    const auto is_at_fault = [&](std::uint32_t index) {
+      const rows::FieldPath* const path = scan->path_of(index);
+      return path != nullptr && scan->table().fields[path->front()].name == column;
+    };
+    if (column.empty() || std::ranges::any_of(own, is_at_fault)) return true;
   }
+  return false;
+}
+
+/// Returns keys. Of a shared source, the narrowest part that explains the failure counts: a column that no view needs may be that of the
+/// key or the watermark.
+std::set<std::string> failed_views(const sql::ScriptJob& job, const ErrorDetails& failure) {
+  const sql::JobRelations& relations = *job.planned.relations;
+  const std::set<NodeId> operators = operators_after(job.planned.graph, failure.operator_name);
+  const auto views_if = [&](const auto& condition) {
+    std::set<std::string> keys;
+    for (const sql::RelationPtr& sink : relations.sinks) {
+      if (operators.contains(relations.streams.at(sink.get()).node) && condition(sink))
+        keys.insert(key_of_view(static_cast<const sql::Sink&>(*sink)));
+    }
+    return keys;
+  };
+  for (const std::string& column : {failure.path, std::string()}) {
+    if (failure.code != error_codes::kSourceTableFault) break;
+    std::set<std::string> keys = views_if([&](const sql::RelationPtr& sink) { return reads_table(sink, failure.subject, column); });
+    if (!keys.empty()) return keys;
+  }
+  return views_if([](const sql::RelationPtr& /*sink*/) { return true; });
+}
+
+/// A view that reads a failed one is affected even if it does not use the columns whose computation has failed.
+std::set<std::string> views_affected_by(const sql::ScriptJob& job, const ErrorDetails& failure) {
+  std::set<std::string> keys = failed_views(job, failure);
   for (std::size_t known = 0; std::exchange(known, keys.size()) != keys.size();) {
     for (const CatalogObject& view : job.views) {
       if (std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); })) keys.insert(view.key());
@@ -42,11 +83,29 @@ std::set<std::string> views_affected_by(const sql::ScriptJob& job, const std::st
   return keys;
 }
 
-CatalogLinks views_to_suspend(const ScriptBundle& bundle, const Options& options, const std::string& failed_operator) {
+/// Returns the operators that the plan `after` lacks, unless they have served a view that continues.
+std::vector<std::string> operators_of_suspended(const sql::PlannedJob& before, const JobGraph& after, const CatalogLinks& suspended) {
+  std::set<NodeId> needed;
+  for (const sql::RelationPtr& sink : before.relations->sinks) {
+    if (suspended.defined(key_of_view(static_cast<const sql::Sink&>(*sink))) == nullptr)
+      needed.insert(before.relations->streams.at(sink.get()).node);
+  }
+  for (const GraphEdge& edge : std::views::reverse(before.graph.edges)) {
+    if (needed.contains(edge.to)) needed.insert(edge.from);
+  }
+  std::vector<std::string> operators;
+  for (NodeId node = 0; node < before.graph.nodes.size(); ++node) {
+    const std::string& name = before.graph.nodes[node].name;
+    if (!needed.contains(node) && std::ranges::count(after.nodes, name, &GraphNode::name) == 0) operators.push_back(name);
+  }
+  return operators;
+}
+
+SuspensionPlan views_to_suspend(const ScriptBundle& bundle, const Options& options, const ErrorDetails& failure) {
   const sql::PlannedScript planned = plan_bundle(bundle, options);
   const sql::ScriptJob& job = *planned.jobs().at(0);
   const sql::JobRelations& relations = *job.planned.relations;
-  const std::set<std::string> affected = views_affected_by(job, failed_operator);
+  const std::set<std::string> affected = views_affected_by(job, failure);
   CatalogLinks suspended;
   bool has_others = false;
   for (const sql::RelationPtr& relation : relations.sinks) {
@@ -68,17 +127,19 @@ CatalogLinks views_to_suspend(const ScriptBundle& bundle, const Options& options
   }
   ScriptBundle without = bundle;
   without.stored = links_text(stored);
-  if (const std::string obstacle = obstacle_to_backfill(plan_bundle(without, options).jobs().at(0)->planned, job.planned, options);
-      !obstacle.empty())
+  const sql::PlannedScript remaining = plan_bundle(without, options);
+  const sql::PlannedJob& after = remaining.jobs().at(0)->planned;
+  if (const std::string obstacle = obstacle_to_backfill(after, job.planned, options); !obstacle.empty())
     throw Failure("the failed views could not be computed again: " + obstacle);
-  return suspended;
+  return {links_text(suspended), operators_of_suspended(job.planned, after.graph, suspended)};
 }
 
 }  // namespace
 
 api::ScriptInfo plan_suspension(const api::ScriptRequest& request) {
   try {
-    return {.printed = links_text(views_to_suspend(read_owned_bundle(request.name.value()), Options(request.options), request.script))};
+    const auto failure = api::from_json<ErrorDetails>(request.script).or_throw();
+    return {.printed = api::to_json(views_to_suspend(read_owned_bundle(request.name.value()), Options(request.options), failure))};
   } catch (...) {
     return {.errors = {{current_exception_text()}}};
   }

@@ -6,8 +6,15 @@
 
 namespace weir::shell {
 
-/// The request has the path of the job's bundle as its name, the job's options, and the name of the failed operator as its script. The
-/// result prints the links of the views that depend on that operator, with their layouts.
+struct SuspensionPlan {
+  std::string links;                   // of the views that the failure affects, with their layouts
+  std::vector<std::string> operators;  // that only these views need, so that their state is dropped
+};
+WEIR_LAZY_RECORD(SuspensionPlan, links, operators);
+
+/// The request has the path of the job's bundle as its name, the job's options, and the JSON of the failure's ErrorDetails as its script. The
+/// result prints the JSON of a SuspensionPlan. A failure affects the views that depend on its operator, or on the table or column of a shared
+/// source that is at fault.
 ///
 /// It has an error instead if no other view would remain, or if a backfill could not compute these views again. They would then lose the rows
 /// that the job reads while they are suspended.

@@ -140,7 +140,7 @@ class DefinitionPlanner {
   bool applies(const syntax::Statement& statement, const CatalogObject* old) {
     const CatalogObject wanted = object_defined_by(statement);
     const Location& location = statement.name[0].location;
-    if (old == nullptr ? statement.must_replace : !statement.or_replace) {
+    if (old == nullptr ? statement.must_replace : !statement.or_replace && !options_.replaces) {
       const std::string why = old == nullptr ? "there is no " + wanted.label() : "there is already a " + old->label();
       if (!statement.if_exists) throw SqlError(location, why, old == nullptr ? wanted.undefined_state() : old->duplicate_state());
       plan_.notices.push_back(why + "; skipping");

@@ -39,6 +39,7 @@ struct DefinitionOptions {
   StoreCode store_code;
   /// That of the session (view_definition.hpp). It is empty if a node of an earlier release may have to run a materialized view.
   std::string dialect = {};
+  bool replaces = false;  // CREATE may replace the object, because the transaction has dropped it
 };
 
 /// The script is one statement, and must have `stored_objects`. Throws ScriptErrors.
