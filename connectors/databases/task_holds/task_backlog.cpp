@@ -94,8 +94,10 @@ void TaskBacklog::relieve() {
   const std::set<SchemaVersion> group = group_of(largest->first, all_links());
   const auto paused = std::ranges::find_if(
       options_.holds, [&](const TaskHold& hold) { return hold.cause == TaskHoldCause::Pause && group.contains(hold.table); });
-  if (paused == options_.holds.end()) return replay(group);
-  abandon(paused->table, "it was paused, and the changes that the job had set aside exceeded " + bytes_text(options_.most_bytes));
+  const std::string overflow = ", and the changes that the job had set aside exceeded " + bytes_text(options_.most_bytes);
+  if (paused != options_.holds.end()) return abandon({paused->table}, "it was paused" + overflow);
+  if (options_.keeps_every_change) return replay(group);
+  abandon(group, "it waited for an approval" + overflow);  // also a table that took the name of the held one, which it must not replace
 }
 
 void TaskBacklog::pause(const SourceTable& table) {
@@ -116,15 +118,15 @@ void TaskBacklog::resume(SchemaVersion table, std::string_view name) {
 
 void TaskBacklog::retry() { replay(); }
 
-void TaskBacklog::abandon(SchemaVersion table, const std::string& reason) {
-  if (is_abandoned(table)) return;
+void TaskBacklog::abandon(const std::set<SchemaVersion>& tables, const std::string& reason) {
+  if (std::ranges::all_of(tables, [&](SchemaVersion table) { return is_abandoned(table); })) return;
   const TableLinks links = all_links();
-  for (std::vector<SchemaVersion> pending{table}; !pending.empty();) {
+  const std::string inherited = "it misses the cascades of the held table '" + name_of(*tables.begin()) + "'";
+  for (std::vector<SchemaVersion> pending(tables.begin(), tables.end()); !pending.empty();) {
     const SchemaVersion next = pending.back();
     pending.pop_back();
     if (is_abandoned(next)) continue;
-    const std::string why =
-        (next == table ? reason : "it misses the cascades of the held table '" + name_of(table) + "'") + "; resuming it copies it again";
+    const std::string why = (tables.contains(next) ? reason : inherited) + "; resuming it copies it again";
     options_.log.report_table(next, name_of(next) + " is held: " + why);
     set_hold({next, TaskHoldCause::Abandoned, name_of(next), why});
     std::ranges::copy(links.children_of(next), std::back_inserter(pending));

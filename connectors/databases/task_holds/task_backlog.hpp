@@ -1,8 +1,9 @@
 // Holds tables of a mirror in the state of its sink, for a target that cannot store their changes. A checkpoint thus has each change either
 // here or among the staged ones. It contacts no server. For the task's thread.
 //
-// The backlog is limited. If it overflows, the table with the largest share leaves it. A paused table is then *abandoned*: its changes are
-// discarded until the source copies it again. A change that awaits approval is passed on instead, and the whole sink waits for it.
+// The backlog is limited. If it overflows, the table with the largest share leaves it. That table is then *abandoned*: its changes are
+// discarded until the source copies it again. With `keeps_every_change`, a change that awaits approval is passed on instead, and the whole
+// sink waits for it.
 #pragma once
 
 #include <weir/connectors/table_keeper.hpp>
@@ -41,6 +42,7 @@ class TaskBacklog {
     SchemaChangeLog& log;
     std::function<void(const MirroredChange&)> emit;
     bool repeats_cascades = false;  // the target does
+    bool keeps_every_change = false;
     std::size_t most_bytes = kStagedBytes;
   };
 
@@ -53,8 +55,8 @@ class TaskBacklog {
   void resume(SchemaVersion table, std::string_view name);
   /// Emits the changes that no longer await approval.
   void retry();
-  /// Also abandons the tables into which its changes cascade.
-  void abandon(SchemaVersion table, const std::string& reason);
+  /// Also abandons the tables into which their changes cascade.
+  void abandon(const std::set<SchemaVersion>& tables, const std::string& reason);
   /// Emits all changes.
   void flush();
 

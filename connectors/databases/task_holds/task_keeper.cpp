@@ -19,7 +19,8 @@ class TaskKeeper final : public TableKeeper {
                   .schema = parts.schema,
                   .log = parts.log,
                   .emit = [this](const MirroredChange& change) { stage(change); },
-                  .repeats_cascades = options_.repeats_cascades}),
+                  .repeats_cascades = options_.repeats_cascades,
+                  .keeps_every_change = options_.is_history || options_.policy.table_errors == TableErrors::Fail}),
         truncated_(parts.context.state().list<SchemaVersion>(annotation_name("truncated tables"), ChunkKind::Union)) {}
 
   void take(const MirroredChange& change) override {
@@ -35,7 +36,7 @@ class TaskKeeper final : public TableKeeper {
   void take_refusal(const RefusedRow& row) override {
     if (row.text == std::exchange(last_refusal_, row.text)) return;
     for (const SourceTable* table : parts_.schema.tables()) {
-      if (options_.refusal_text(table->definition) == row.text) return backlog_.abandon(table->id, row.message);
+      if (options_.refusal_text(table->definition) == row.text) return backlog_.abandon({table->id}, row.message);
     }
     warn(parts_.context.name(), "rows were refused that belong to no current table: " + row.message);
   }
@@ -94,7 +95,7 @@ class TaskKeeper final : public TableKeeper {
     bool has_changed = false;
     for (const SourceTable* table : parts_.schema.tables()) {
       if (!failed.contains(table->version) || !abandoned_.insert(table->version).second) continue;
-      backlog_.abandon(table->id, failed.at(table->version).reason.value_or(""));
+      backlog_.abandon({table->id}, failed.at(table->version).reason.value_or(""));
       has_changed = true;
     }
     return has_changed;

@@ -11,6 +11,7 @@ namespace weir::databases {
 
 struct TaskKeeperOptions {
   MirrorPolicy policy;
+  bool is_history = false;  // the target stores changes, which a new copy cannot replace
   bool repeats_cascades = false;
   bool keeps_truncated_rows = false;  // among the later rows, unless the behavior is Evolve
   /// The encoder then gets Marks. In `before`, they have the packed IDs of the tables whose changes are not all staged.

@@ -104,7 +104,8 @@ databases::MirrorWriterPtr KafkaMirror::writer() const {
   staging.connect = [options = *this, links, connect = staging.connect](const PublisherContext& context) {
     return std::make_unique<MirrorTopicPublisher>(options, links, connect(context));
   };
-  const databases::TaskKeeperOptions keeping{.policy = {.invalid_values = invalid_values}, .refusal_text = kafka::topic_suffix};
+  const databases::TaskKeeperOptions keeping{
+      .policy = {.invalid_values = invalid_values}, .is_history = true, .refusal_text = kafka::topic_suffix};
   return databases::make_mirror_writer({std::move(staging), links, databases::task_keeper(keeping)});
 }
 

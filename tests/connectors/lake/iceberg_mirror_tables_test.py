@@ -100,6 +100,26 @@ class Tables(IcebergMirrorTest):
         self.assertEqual([self.query(f"TABLE {name}") for name in self.lake_tables() if "_old_" in name], [["1|a"]] * 5)
 
     @long_only
+    def test_tables_that_overflow_the_backlog_while_they_await_an_approval_keep_their_rows_until_they_are_resumed(self):
+        tables = "".join(f"CREATE TABLE {name} (id int PRIMARY KEY, s mediumtext); INSERT INTO {name} VALUES (0, '');" for name in "abcd")
+        self.begin("mysql", tables, "'schema.change.behavior' = 'exception'")
+        replacements = {
+            "a": "TRUNCATE a",
+            "b": "DROP TABLE b; CREATE TABLE b LIKE a",
+            "c": "CREATE TABLE fresh LIKE a; RENAME TABLE c TO old, fresh TO c",
+        }
+        for number, (name, replacement) in enumerate(replacements.items(), 1):
+            load = "".join(f"INSERT INTO {name} VALUES ({i}, REPEAT('x', 1 << 20));" for i in range(1, 70))
+            self.source.run(f"{replacement}; {load} DELETE FROM {name} WHERE id > 1; UPDATE d SET id = {number}")
+            self.expect_rows(f"SELECT {name}.id, d.id FROM {name}, d", f"0|{number}")
+            self.expect_state(name, "held", "it waited for an approval")
+        self.kill_and_resume()
+        self.expect_state("a", "held", "it has missed this change: truncate table a")
+        self.ask("mirror", "resume", *"abc", "old")
+        self.expect_rows("SELECT a.id, b.id, c.id, `old`.id FROM a, b, c, `old`", "1|1|1|0")
+        self.expect_health(None)
+
+    @long_only
     def test_a_table_that_another_program_has_dropped_is_held_with_its_children(self):
         tables = """CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (1), (2);
             CREATE TABLE b (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES a (id) ON DELETE CASCADE); INSERT INTO b VALUES (1), (2);

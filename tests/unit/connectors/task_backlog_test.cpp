@@ -14,7 +14,7 @@ class BacklogTrial {
  public:
   static constexpr std::size_t kRowBytes = 1000;
 
-  BacklogTrial() {
+  explicit BacklogTrial(bool keeps_every_change = false) : keeps_every_change_(keeps_every_change) {
     restore();
     take(DatabaseChange::define({.name = "parent"}));
     take(DatabaseChange::define({.name = "child", .cascades = {{.columns = {}, .parent = "parent", .parent_columns = {}}}}));
@@ -28,7 +28,7 @@ class BacklogTrial {
       if (change.row != nullptr) emitted_.push_back(name + " " + change.row->after.view().front());
       else if (!change.event->keeps_version()) emitted_.push_back(change.event->describe().text);
     };
-    backlog.emplace(TaskBacklog::Options{holds_, changes_, schema, log_, emit, true, 6 * kRowBytes});
+    backlog.emplace(TaskBacklog::Options{holds_, changes_, schema, log_, emit, true, keeps_every_change_, 6 * kRowBytes});
   }
 
   void take(const DatabaseChange& change) {
@@ -54,6 +54,7 @@ class BacklogTrial {
   std::optional<TaskBacklog> backlog;
 
  private:
+  const bool keeps_every_change_;
   std::vector<TaskHold> holds_;
   std::vector<BackloggedChange> changes_;
   SchemaChangeLog log_{SchemaChangeBehavior::Exception};
@@ -105,8 +106,18 @@ TEST_CASE("a paused table that overflows the backlog is abandoned until it is co
   CHECK(trial.states().empty());
 }
 
-TEST_CASE("changes that await approval are passed on when they overflow the backlog") {
+TEST_CASE("a table that overflows the backlog while the drop of its predecessor awaits approval is abandoned") {
   BacklogTrial trial;
+  trial.take({DatabaseAction::Drop, "other"});
+  trial.take(DatabaseChange::define({.name = "other"}));
+  trial.insert("other", "1234567");
+  trial.insert("parent", "8");
+  CHECK(trial.emitted() == Lines{"parent 8"});
+  CHECK(trial.states() == Lines{"other held lost"});
+}
+
+TEST_CASE("changes that await approval are passed on when they overflow the backlog, if none may be discarded") {
+  BacklogTrial trial(true);
   trial.take({DatabaseAction::Truncate, "other"});
   trial.insert("other", "123");
   CHECK(trial.emitted().empty());
