@@ -36,7 +36,7 @@ ALLOWED = {  # the number of searches in each file
     "connectors/lake/catalog/rest_authenticator.cpp": 2,
     "connectors/mysql/capture/capture.cpp": 1,
     "connectors/mysql/writing/table_writer.cpp": 4,
-    "connectors/postgres/database/database_copier.cpp": 1,
+    "connectors/postgres/connection.cpp": 2,
     "connectors/redis/connection.cpp": 3,
     "operators/models/onnx_session.cpp": 2,
     "operators/models/xgboost_model.cpp": 3,
