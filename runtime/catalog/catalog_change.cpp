@@ -58,6 +58,8 @@ ViewEdits::iterator pending_edit(ViewEdits& pending, const CatalogObject& view) 
   return std::ranges::find_if(pending, [&](const ViewEdit& edit) { return edit.view.key() == view.key(); });
 }
 
+[[noreturn]] void refuse_missing(const CatalogObject& object) { throw Failure("there is no " + object.label(), object.undefined_state()); }
+
 /// Whether a concurrent statement may have caused the failure, so that another attempt would see its effect.
 bool has_lost_race(const CatalogCommand& command, const CatalogFailure& failure) {
   const std::string state = failure.sqlstate();
@@ -98,7 +100,12 @@ CatalogAnswer CatalogChange::commit_pending() && {
   }
   std::vector<std::string> notices = std::move(jobs_.notices());
   jobs_.notices().clear();
-  if (!later.names.empty()) attempt(later, [&] { drop(later); });
+  try {
+    if (!later.names.empty()) attempt(later, [&] { drop(later); });
+  } catch (const Failure& failure) {
+    if (together.empty()) throw;
+    throw Failure(failure.with_context("the transaction's other changes have taken effect, but its DROP has failed: "));
+  }
   std::ranges::move(jobs_.notices(), std::back_inserter(notices));
   return {"COMMIT", {.notices = std::move(notices)}};
 }
@@ -146,8 +153,7 @@ void CatalogChange::define_view(const CatalogCommand& command, const std::string
   const bool has_dataflows = catalog_.enable_dataflows();
   const auto earlier = pending_edit(pending, command.object());
   const bool was_dropped = earlier != pending.end() && earlier->drops();
-  if (was_dropped && command.verb == CatalogCommand::Verb::Alter)
-    throw Failure("there is no " + earlier->view.label(), earlier->view.undefined_state());
+  if (was_dropped && command.verb == CatalogCommand::Verb::Alter) refuse_missing(earlier->view);
   const sql::DefinitionPlan plan =
       jobs_.plan(statement, owner, {has_dataflows ? session_.dialect : "", shared_views_of(owner), was_dropped});
   jobs_.notices() = plan.notices;
@@ -163,8 +169,7 @@ void CatalogChange::define_view(const CatalogCommand& command, const std::string
   edit.view.owner = owner;
   edit.view.job = old ? old->job : 0;
   for (const ViewEdit& other : pending) {
-    if (other.drops() && std::ranges::count(edit.view.reads, other.view.key()) > 0)
-      throw Failure("there is no " + other.view.label(), other.view.undefined_state());
+    if (other.drops() && std::ranges::count(edit.view.reads, other.view.key()) > 0) refuse_missing(other.view);
   }
   if (!has_dataflows) return views_.apply_as_script(edit);
   const bool breaks_dependent = !plan.broken_dependent.empty();
@@ -231,7 +236,7 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
   for (const std::string& name : command.names) {
     const CatalogObject named{command.kind, name};
     const CatalogObject* found = first_definition(all, named);
-    if (found == nullptr && !command.if_exists) throw Failure("there is no " + named.label(), named.undefined_state());
+    if (found == nullptr && !command.if_exists) refuse_missing(named);
     if (found == nullptr) jobs_.notices().push_back("there is no " + named.label() + "; skipping");
     if (found == nullptr || has_object(objects, *found)) continue;
     if (found->kind != named.kind)
@@ -257,16 +262,21 @@ std::vector<CatalogObject> CatalogChange::objects_to_drop(const CatalogCommand& 
 }
 
 std::vector<CatalogLinks> CatalogChange::pending_links() {
+  std::set<std::string> edited;
+  for (const ViewEdit& edit : *session_.pending) edited.insert(edit.view.key());
   std::vector<CatalogLinks> all = catalog_.links();
+  std::erase_if(all, [&](const CatalogLinks& links) { return links.stored() != nullptr && edited.contains(links.stored()->key()); });
+  const std::size_t first_edited = all.size();
   for (const ViewEdit& edit : *session_.pending) {
-    std::erase_if(all, [&](const CatalogLinks& links) { return links.stored() != nullptr && links.stored()->key() == edit.view.key(); });
     if (!edit.drops()) all.push_back({.job = edit.view.job, .defines = {edit.view}});
   }
-  for (CatalogLinks& user : all) {
-    if (user.stored() == nullptr || pending_edit(*session_.pending, *user.stored()) == session_.pending->end()) continue;
-    for (const CatalogLinks& links : all) {
-      const auto is_read = [&](const CatalogObject& object) { return std::ranges::count(user.stored()->reads, object.key()) > 0; };
-      std::ranges::copy_if(links.defines, std::back_inserter(user.uses), is_read);
+  std::multimap<std::string, const CatalogObject*> defined;
+  for (const CatalogLinks& links : all) {
+    for (const CatalogObject& object : links.defines) defined.emplace(object.key(), &object);
+  }
+  for (CatalogLinks& user : std::span(all).subspan(first_edited)) {
+    for (const std::string& key : user.defines[0].reads) {
+      for (auto [read, end] = defined.equal_range(key); read != end; ++read) user.uses.push_back(*read->second);
     }
   }
   return all;
@@ -303,6 +313,14 @@ void CatalogChange::drop(const CatalogCommand& command) {
   const auto keeps_job = [&](const CatalogLinks& links) {
     return links.is_dataflow() && std::ranges::count(jobs, links.job) > 0 && !has_object(objects, links.defines[0]);
   };
+  const auto is_changing = [&](const CatalogLinks& links) {  // a pending change may add a view to the job
+    return links.is_dataflow() && std::ranges::count(jobs, links.job) > 0 && jobs_.await_changes(links.job);
+  };
+  const std::vector<CatalogLinks> of_jobs = catalog_.job_links();
+  if (std::ranges::any_of(of_jobs, is_changing)) {
+    jobs_.notices().clear();
+    return drop(command);
+  }
   for (const JobId job : jobs) jobs_.find_slots(job);
   if (objects.size() > 1 && std::ranges::none_of(all, keeps_job) && drop_atomically(objects)) {
     for (const CatalogObject& object : objects) audit_drop(object);

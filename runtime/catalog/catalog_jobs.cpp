@@ -146,10 +146,11 @@ sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::s
   return api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
 }
 
-SuspensionPlan CatalogJobs::plan_suspension(const api::JobInfo& failed) {
-  const api::ScriptRequest request{.script = api::to_json(failed.details.value_or(ErrorDetails())),
-                                   .name = bundles_.file(failed.bundle).or_throw().string(),
-                                   .options = failed.options};
+SuspensionPlan CatalogJobs::plan_suspension(const api::JobInfo& failed, const std::vector<wire::JobFailure>& further) {
+  JobFailures all{{{failed.message, failed.details.value_or(ErrorDetails())}}};
+  all.failures.insert(all.failures.end(), further.begin(), further.end());
+  const api::ScriptRequest request{
+      .script = api::to_json(all), .name = bundles_.file(failed.bundle).or_throw().string(), .options = failed.options};
   const auto planned = retry_while_busy([&] { return scripts_.plan_suspension(request); });
   throw_script_errors(*planned);
   return api::from_json<SuspensionPlan>(planned->printed).or_throw();
@@ -274,7 +275,8 @@ void CatalogJobs::await_upgrade(const Upgrade& upgrade, const std::string& if_un
     return found == list.changes.end() ? upgrade.change : *found;
   };
   const auto has_ended = [&](const api::ChangeList& list) { return own_in(list).ended_ms.has_value(); };
-  const api::ChangeInfo change = own_in(await<api::ChangeList>(path_of_job(job) + "/changes", kLongestStatementWait, has_ended));
+  const Duration limit = upgrade.wait.value_or(kLongestStatementWait);
+  const api::ChangeInfo change = own_in(await<api::ChangeList>(path_of_job(job) + "/changes", limit, has_ended));
   if (change.status == "undone") throw undone_upgrade(change, if_undone);
   if (change.ended_ms) {
     std::ranges::move(upgrade_notices(change, upgrade), std::back_inserter(notices_));

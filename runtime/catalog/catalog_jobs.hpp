@@ -30,7 +30,7 @@ class CatalogJobs {
     bool replaces = false;                  // as in sql::DefinitionOptions
   };
   sql::DefinitionPlan plan(const std::string& statement, const std::string& owner, const PlanContext& context);
-  SuspensionPlan plan_suspension(const api::JobInfo& failed);
+  SuspensionPlan plan_suspension(const api::JobInfo& failed, const std::vector<wire::JobFailure>& further);
   /// These two store the bundle of a job that maintains views.
   api::SubmitRequest pack_dataflow(const Dataflow& dataflow, const std::string& script);
   api::SubmitRequest pack_view_script(const CatalogObject& view, const std::string& script);
@@ -47,8 +47,9 @@ class CatalogJobs {
   struct Upgrade {
     api::JobInfo before;
     api::ChangeInfo change;
-    Duration probation;           // as requested
-    bool reports_caveats = true;  // they say how a backfilled result may differ from the earlier one
+    Duration probation;                 // as requested
+    bool reports_caveats = true;        // they say how a backfilled result may differ from the earlier one
+    std::optional<Duration> wait = {};  // for its end, if that is limited
   };
   /// `check` runs before each attempt.
   Upgrade request_upgrade(std::uint64_t job, const api::ChangeRequest& request, const std::function<void()>& check = {});

@@ -16,7 +16,7 @@ bool reads_source(const CatalogLinks& job, const std::string& source) {
   return std::ranges::any_of(job.defines, [&](const CatalogObject& view) { return std::ranges::count(view.sources, source) > 0; });
 }
 
-/// An edit resumes its view, and then the suspended views that depend on it and on no other suspended view.
+/// An edit resumes its view, and then the views that were suspended only because of it.
 void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> resumed) {
   std::set<std::string> suspended;
   for (const CatalogObject& view : views) {
@@ -26,12 +26,12 @@ void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> 
     const auto reads_one_of = [&](const std::set<std::string>& keys) {
       return std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); });
     };
-    return !view.failure.empty() && reads_one_of(resumed) && !reads_one_of(suspended);
+    return view.follows_failure && reads_one_of(resumed) && !reads_one_of(suspended);
   };
   for (auto view = std::ranges::find_if(views, can_resume); view != views.end(); view = std::ranges::find_if(views, can_resume)) {
     view->failure.clear();
     view->layout.clear();
-    view->is_partial = false;
+    view->is_partial = view->follows_failure = false;
     resumed.insert(view->key());
     suspended.erase(view->key());
   }
@@ -146,13 +146,16 @@ class DataflowChooser {
     }
   }
 
-  /// True if the job's views cannot move: others refer to them by the job's number, or no second job can read their source.
+  /// True if the job's views cannot move: others refer to them by the job's number, no second job can read their source, or one is
+  /// suspended, so that its rows cannot be computed again.
   bool is_pinned(const CatalogLinks& job, const Jobs& merged) const {
     const auto has_exclusive = [](const CatalogObject& view) { return std::ranges::any_of(view.sources, is_exclusive_source); };
     const auto is_exclusive_edit = [&](const ViewEdit& edit) {
       return !job.is_dataflow() && job.defined(edit.view.key()) != nullptr && has_exclusive(edit.view);
     };
-    return std::ranges::any_of(job.defines, has_exclusive) || std::ranges::any_of(edits_, is_exclusive_edit) ||
+    const auto is_suspended = [](const CatalogObject& view) { return !view.failure.empty(); };
+    return std::ranges::any_of(job.defines, has_exclusive) || std::ranges::any_of(job.defines, is_suspended) ||
+           std::ranges::any_of(edits_, is_exclusive_edit) ||
            std::ranges::any_of(all_, [&](const CatalogLinks& user) { return !has(merged, &user) && uses_any_of(user, {&job}); });
   }
 
@@ -196,7 +199,7 @@ class DataflowChooser {
   const std::vector<CatalogLinks>& all_;
   const std::set<std::uint64_t>& ended_;
   std::string owner_;
-  Jobs own_;  // those that have the edited views now
+  Jobs own_;  // the jobs in which the edited views run before the change
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include <weir/shell/dataflow_supervisor.hpp>
 
 #include <algorithm>
+#include <tuple>
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/shell/catalog_failure.hpp>
@@ -13,13 +14,23 @@ namespace {
 constexpr Duration kInspectionInterval{1000};       // a failure stops the other views for about this long, and for the time of an upgrade
 constexpr std::uint64_t kInspectionsPerSweep = 30;  // a statement normally ends the jobs that it has merged
 
+/// An attempt that meets the failure of another view is progress, since the next one suspends that view too.
+bool has_tried_enough(const wire::ViewJob& job) {
+  constexpr std::size_t kMostFruitlessAttempts = 3;
+  std::set<std::tuple<std::string, std::string, std::string>> causes;
+  for (const auto& [message, details] : job.undone_suspensions) causes.emplace(details.operator_name, details.subject, details.path);
+  return job.undone_suspensions.size() >= causes.size() + kMostFruitlessAttempts;
+}
+
 }  // namespace
 
 DataflowSupervisor::DataflowSupervisor(const HttpRoutesOptions& routes, ScriptServer& scripts)
     : routes_(routes), scripts_(scripts), catalog_(routes), thread_(kInspectionInterval, [this] {
         try {
           if (++inspections_ > 1) inspect();  // the node is still starting during the first call
-        } catch (...) {                       // NOLINT(bugprone-empty-catch): the cluster is unavailable, and the next call tries again
+        } catch (const Failure&) {            // NOLINT(bugprone-empty-catch): the cluster is unavailable, and the next call tries again
+        } catch (const std::exception& error) {
+          warn("the supervisor of materialized views", error.what());
         }
       }) {}
 
@@ -44,17 +55,16 @@ void DataflowSupervisor::handle_failure(const wire::ViewJob& stored) {
   CatalogJobs changes(routes_, scripts_, session);
   const api::JobInfo failed = changes.info_of(job);
   const bool is_same_failure = failed.status == "failed" && failed.newest_checkpoint && failed.newest_checkpoint->id == stored.checkpoint;
-  if (!is_same_failure || handled_.contains({job, failed.attempt})) return;
+  if (!is_same_failure || handled_.contains({job, failed.attempt}) || has_tried_enough(stored)) return;
   const std::vector<CatalogLinks> all = catalog_.job_links();
   try {
     if (const auto links = std::ranges::find(all, job, &CatalogLinks::job); links != all.end() && links->is_dataflow())
       ViewChanges(catalog_, changes).suspend(*links, stored);
   } catch (const Failure&) {
     const CatalogFailure failure = current_catalog_failure();
-    if (failure.status() >= http::kUnavailable || failure.sqlstate() == sqlstate::kSerializationFailure.code) throw;
+    if (failure.status() >= http::kUnavailable || failure.sqlstate() == sqlstate::kSerializationFailure.code)
+      return;  // until the next inspection
     warn("job " + std::to_string(job), std::string("its other views cannot continue without the failed ones: ") + failure.what());
-    // An upgrade that was undone has used up an attempt. Trying it again would not help, unless it met another view's failure.
-    if (const api::JobInfo now = changes.info_of(job); now.message == failed.message) handled_.emplace(job, now.attempt);
   }
   handled_.emplace(job, failed.attempt);
 }

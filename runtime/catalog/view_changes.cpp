@@ -9,7 +9,6 @@
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/state_effects.hpp>
 #include <weir/shell/catalog_failure.hpp>
-#include <weir/sql/relation.hpp>
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/upgrade_settings.hpp>
 
@@ -17,7 +16,7 @@ namespace weir::shell {
 namespace {
 
 constexpr Duration kLongestProbation = std::chrono::hours(24);
-constexpr std::size_t kLongestStoredFailure = 2000;  // bytes; each suspended view has a copy in the replicated state
+constexpr Duration kLongestSuspensionWait{30'000};  // after which the supervisor turns to other jobs
 
 std::uint32_t probation_ms_of(const std::string& value) {
   std::string compact = value;
@@ -78,6 +77,11 @@ bool is_obstacle_to_sharing(const CatalogFailure& failure) {
 
 bool creates_views(const ViewEdits& edits) { return std::ranges::all_of(edits, &ViewEdit::creates); }
 
+bool accepts_missing_history(const ViewEdit& edit) {
+  const auto mode = edit.settings.find(backfill::kModeOption);
+  return mode != edit.settings.end() && (mode->second == "retained" || mode->second == "off");
+}
+
 std::string undone_prefix(const ViewEdits& edits) {
   return creates_views(edits) ? "the view was not created"
          : edits.size() == 1  ? "the view keeps its definition"
@@ -101,11 +105,11 @@ void ViewChanges::apply(const ViewEdits& edits) {
 void ViewChanges::apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits) {
   std::string obstacle = "other jobs or stored views read them from their present jobs";
   for (const Dataflow& shared : choices.shared) {
-    const std::string why = try_to_share(shared, edits);
-    if (why.empty() && &shared != choices.shared.data())
+    const std::optional<std::string> why = try_to_share(shared, edits);
+    if (!why && &shared != choices.shared.data())
       jobs_.notices().push_back("the view reads some of its inputs from other jobs, with their delay, because " + obstacle);
-    if (why.empty()) return;
-    obstacle = why;
+    if (!why) return;
+    obstacle = *why;
   }
   const std::string job = choices.shared.empty() ? "one job" : "job " + std::to_string(choices.shared.front().job);
   const std::string why = "cannot run in " + job + " with the connected views: " + obstacle;
@@ -130,13 +134,14 @@ void ViewChanges::apply_as_script(const ViewEdit& edit) {
 }
 
 DataflowChoices ViewChanges::choose(const ViewEdits& edits) {
-  retire_superseded();
   while (true) {
     const std::vector<CatalogLinks> all = catalog_.job_links();
     DataflowChoices choices = dataflows_for(edits, all, jobs_.ended_jobs());
     const Dataflow* best = !choices.shared.empty() ? &choices.shared.front() : choices.separate ? &*choices.separate : nullptr;
     const auto was_busy = [&](const CatalogLinks::Version& involved) { return jobs_.await_changes(involved.job); };
-    if (best == nullptr || std::ranges::none_of(best->replaces, was_busy)) return choices;
+    if (best != nullptr && std::ranges::any_of(best->replaces, was_busy)) continue;
+    retire_superseded();
+    return choices;
   }
 }
 
@@ -148,12 +153,45 @@ api::SubmitRequest ViewChanges::pack(const Dataflow& dataflow, const ViewEdits& 
   std::vector<std::string> notices = jobs_.notices();
   api::SubmitRequest packed = jobs_.pack_dataflow(dataflow, script);
   if (dataflow.views.size() == 1 && !edits.empty()) return packed;
-  jobs_.notices() = std::move(notices);  // those about the other views have been given before
+  jobs_.notices() = std::move(notices);  // the statements that defined the other views have shown their notices
   return packed;
 }
 
-std::string ViewChanges::try_to_share(const Dataflow& dataflow, const ViewEdits& edits) {
+/// To the job that takes over the views, their tables are new, so its backfill cannot tell what is missing. A rebuild of the old job can.
+std::optional<std::string> ViewChanges::obstacle_to_move(std::uint64_t job) {
+  const std::vector<CatalogLinks> all = catalog_.job_links();
+  const auto links = std::ranges::find(all, job, &CatalogLinks::job);
+  if (links == all.end()) throw OvertakenChange();
+  const auto may_read_files = [&](const CatalogObject& view) {
+    return !links->is_dataflow() || std::ranges::any_of(view.sources, [](const std::string& one) { return one.starts_with(kFileSource); });
+  };
+  api::ChangeRequest request{.alone = true, .token = cli::new_token()};
+  request.restart = true;
+  request.rebuild = mapped(links->defines, &CatalogObject::name);
+  request.dry_run = std::ranges::none_of(links->defines, may_read_files);
+  request.probation_ms = 0;
+  try {
+    CatalogJobs::Upgrade rebuild = request_upgrade(Dataflow::of(*links), request);
+    rebuild.reports_caveats = false;
+    for (const api::Note& note : rebuild.change.details.value_or(StateNotes())) {
+      if (note.is(note_code::kNoBackfill)) throw Failure(in_sql_terms({note.text, flag_terms({note})}).message);
+    }
+    if (request.dry_run != true) jobs_.await_upgrade(rebuild, "they were not rebuilt");
+  } catch (const Failure&) {
+    const CatalogFailure failure = current_catalog_failure();
+    if (!is_obstacle_to_sharing(failure)) throw;
+    return "the views of job " + std::to_string(job) + " cannot be computed again with all their rows: " + failure.what();
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> ViewChanges::try_to_share(const Dataflow& dataflow, const ViewEdits& edits) {
+  for (const CatalogLinks::Version& merged : dataflow.replaces) {
+    if (merged.job == dataflow.job || std::ranges::any_of(edits, accepts_missing_history)) continue;
+    if (std::optional<std::string> obstacle = obstacle_to_move(merged.job)) return obstacle;
+  }
   std::optional<CatalogJobs::Upgrade> upgrade;
+  bool keeps_interval = false;
   try {
     api::ChangeRequest request = view_upgrade_request(pack(dataflow, edits), dataflow, edits);
     if (creates_views(edits) || !request.parallelism) {  // neither a new view nor a merge lowers the parallelism of any view
@@ -161,6 +199,7 @@ std::string ViewChanges::try_to_share(const Dataflow& dataflow, const ViewEdits&
         request.parallelism = std::max(request.parallelism.value_or(0), jobs_.info_of(merged.job).parallelism);
       if (request.parallelism == jobs_.info_of(dataflow.job).parallelism) request.parallelism.reset();
     }
+    keeps_interval = creates_views(edits) && std::exchange(request.checkpoint_interval_ms, std::nullopt);
     upgrade = request_upgrade(dataflow, request);
   } catch (const Failure&) {
     const CatalogFailure failure = current_catalog_failure();
@@ -172,9 +211,16 @@ std::string ViewChanges::try_to_share(const Dataflow& dataflow, const ViewEdits&
   for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
   upgrade->reports_caveats = !creates_views(edits);
   jobs_.await_upgrade(*upgrade, undone_prefix(edits));
-  if (dataflow.replaces.size() > 1) retire_superseded();
+  if (keeps_interval) {
+    jobs_.notices().push_back("the view joins job " + std::to_string(dataflow.job) + ", which keeps its checkpoint interval; " +
+                              "ALTER MATERIALIZED VIEW ... SET changes it for all its views");
+  }
+  try {
+    if (dataflow.replaces.size() > 1) retire_superseded();
+  } catch (const Failure&) {  // NOLINT(bugprone-empty-catch): the statement has taken effect, and the leader's supervisor tries again
+  }
   if (creates_views(edits)) jobs_.await_input(dataflow.job, std::ranges::any_of(edits, &ViewEdit::reads_topic));
-  return "";
+  return std::nullopt;
 }
 
 void ViewChanges::run_separately(const Dataflow& dataflow, const ViewEdits& edits, const api::SubmitRequest& packed) {
@@ -230,6 +276,7 @@ bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys
   };
   Dataflow rest = current();
   while (rest.views.size() > keys.size() && jobs_.await_changes(job)) rest = current();
+  retire_superseded();
   if (rest.views.size() == keys.size()) {
     jobs_.cancel(job);
     return true;
@@ -248,18 +295,21 @@ bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys
 }
 
 void ViewChanges::suspend(const CatalogLinks& failed, const wire::ViewJob& stored) {
+  retire_superseded();
   const api::JobInfo job = jobs_.info_of(failed.job);
-  SuspensionPlan plan = jobs_.plan_suspension(job);
+  SuspensionPlan plan = jobs_.plan_suspension(job, stored.undone_suspensions);
   const CatalogLinks affected = parse_links(plan.links).or_throw();
   Dataflow rest = Dataflow::of(failed);
   for (CatalogObject& view : rest.views) {
     const CatalogObject* suspended = affected.defined(view.key());
     if (suspended == nullptr) continue;
-    view.failure = sql::shortened(job.message, kLongestStoredFailure);
+    view.failure = suspended->failure;
     view.layout = suspended->layout;
     view.is_partial = !stored.is_cut;
+    view.follows_failure = suspended->follows_failure;
   }
   api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});
+  request.token->insert(0, wire::kSuspensionToken);
   // If the other views need no backfill, all state that the new plan lacks belongs to the suspended ones.
   request.dry_run = true;
   for (const api::Note& note : jobs_.request_upgrade(failed.job, request).change.details.value_or(StateNotes())) {
@@ -268,14 +318,18 @@ void ViewChanges::suspend(const CatalogLinks& failed, const wire::ViewJob& store
   }
   request.drop_state = std::move(plan.operators);
   request.dry_run = false;
-  jobs_.await_upgrade(jobs_.request_upgrade(failed.job, request), "the views were not suspended");
+  CatalogJobs::Upgrade upgrade = jobs_.request_upgrade(failed.job, request);
+  upgrade.wait = kLongestSuspensionWait;
+  jobs_.await_upgrade(upgrade, "the views were not suspended");
 }
 
 void ViewChanges::retire_superseded() {
   const std::vector<std::uint64_t> superseded = catalog_.superseded_jobs();
   if (superseded.empty()) return;
   for (const std::uint64_t job : superseded) jobs_.find_slots(job);
-  if (!catalog_.entries().drop({}, superseded)) return;  // the leader's supervisor tries again
+  const auto dropped = catalog_.entries().drop({}, superseded);
+  if (!dropped && catalog_.superseded_jobs().empty()) return;  // another statement was faster
+  if (!dropped) throw CatalogFailure(dropped.error().message, dropped.error().status, dropped.error().details);
   for (const std::uint64_t job : superseded) jobs_.forget(job);
 }
 

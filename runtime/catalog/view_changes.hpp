@@ -2,6 +2,7 @@
 // them. The functions block, and throw Failure. One thread.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -25,7 +26,7 @@ class ViewChanges {
   bool drop(std::uint64_t job, const std::set<std::string>& keys);
   /// Restarts a failed dataflow without the views that its failure affects.
   void suspend(const CatalogLinks& failed, const wire::ViewJob& stored);
-  /// Ends the jobs whose views have moved to another job.
+  /// Ends the jobs whose views have moved to another job. Call it before a job gets new links, since only the old ones record that move.
   void retire_superseded();
 
  private:
@@ -36,8 +37,10 @@ class ViewChanges {
   /// If the request is refused and one of the dataflow's jobs has changed meanwhile, the statement begins again.
   CatalogJobs::Upgrade request_upgrade(const Dataflow& dataflow, const api::ChangeRequest& request,
                                        const std::function<void()>& check = {});
-  /// Returns why the views cannot run in that job, or an empty string once they do.
-  std::string try_to_share(const Dataflow& dataflow, const ViewEdits& edits);
+  /// Returns why the views cannot run in that job, or nothing once they do.
+  std::optional<std::string> try_to_share(const Dataflow& dataflow, const ViewEdits& edits);
+  /// Returns why the views of a job would lose earlier rows if another job computed them again.
+  std::optional<std::string> obstacle_to_move(std::uint64_t job);
   std::uint64_t start_job(const Dataflow& dataflow, const api::SubmitRequest& packed);
   void run_separately(const Dataflow& dataflow, const ViewEdits& edits, const api::SubmitRequest& packed);
   api::SubmitRequest pack(const Dataflow& dataflow, const ViewEdits& edits);

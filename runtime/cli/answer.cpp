@@ -45,7 +45,10 @@ std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
                      std::to_string(found->id));
   }
   const auto is_its_job = [&](const ViewInJob& view) {
-    return found == nullptr || (view.is_stored && (found->id == view.job || (meant == Meant::Running && ended(*found))));
+    if (found == nullptr || !view.is_stored) return found == nullptr;
+    // A job of stored views keeps the name of its first view, also when that is dropped and created in another job.
+    const auto is_stored_in_it = [&](const CatalogObject& object) { return object.job == found->id && !object.is_of_script(); };
+    return (meant == Meant::Running && ended(*found)) || found->id == view.job || std::ranges::any_of(client.catalog(), is_stored_in_it);
   };
   if (const std::optional<ViewInJob> view = find_stored_view(client, job); view && is_its_job(*view)) {
     if (view->others > 0) {

@@ -201,7 +201,6 @@ void print_logs(const Invocation& invocation, const JobLine& line) {
   }
 }
 
-/// The answer has no body, so what is printed is the job as it was.
 /// Deleting a job by the name of one view must not delete the others. Returns false if the name is not that of such a view.
 bool drop_shared_view(const Invocation& invocation, const std::string& name) {
   ApiClient client(invocation.connection);
@@ -222,6 +221,7 @@ bool drop_shared_view(const Invocation& invocation, const std::string& name) {
   return true;
 }
 
+/// The answer has no body, so what is printed is the job as it was.
 void forget(const Invocation& invocation, const JobLine& line) {
   ApiClient client(invocation.connection);
   const std::string path = job_path(client, line.job, Meant::Ended);

@@ -35,6 +35,7 @@ void append_link_details(std::string& text, const CatalogObject& view) {
   if (!view.failure.empty()) append_link_record(text, {"A", "failure", view.failure});
   if (!view.layout.empty()) append_link_record(text, {"A", "layout", view.layout});
   if (view.is_partial) append_link_record(text, {"A", "partial", "true"});
+  if (view.follows_failure) append_link_record(text, {"A", "follows", "true"});
 }
 
 /// Ignores the details of later releases.
@@ -44,6 +45,7 @@ void add_link_detail(CatalogObject& view, const std::string& name, const std::st
   if (name == "failure") view.failure = value;
   if (name == "layout") view.layout = value;
   if (name == "partial") view.is_partial = true;
+  if (name == "follows") view.follows_failure = true;
 }
 
 void append_linked_objects(std::string& text, const std::string& role, const std::vector<CatalogObject>& objects) {

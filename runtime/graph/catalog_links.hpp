@@ -4,7 +4,7 @@
 //
 //   links  := job "," name "," ";" (("D" | "U") "," object ";" detail*)* ("R," job "," digest ",;")*     defined, used and replaced
 //   object := kind "," name "," owner "," job "," definition "," (column "," type ",")*        the texts are percent-encoded
-//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial") "," value ",;"
+//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial" | "follows") "," value ",;"
 //   list   := (links "\n")*
 //
 // Only a dataflow has details and replaced links, which releases before 0.22 cannot read. A dataflow is a job that maintains stored
@@ -48,9 +48,12 @@ struct CatalogObject {
   std::string failure = {};               // if not empty, why it is suspended: it keeps its rows, but no longer changes
   std::string layout = {};                // of the rows of a suspended view; see sql/suspended_view.hpp
   bool is_partial = false;                // it was suspended at a checkpoint that queries must not see
+  bool follows_failure = false;           // it is suspended only because it reads a suspended view
 
   bool is_relation() const { return kind != Kind::Function && kind != Kind::Secret; }
   bool is_of_script() const { return kind == Kind::MaterializedView && definition.empty(); }
+  /// In the plan of a dataflow: a view that the job itself computes.
+  bool is_local_view() const { return kind == Kind::MaterializedView && job == 0; }
   /// Identifies the object. Names are case-insensitive, and tables and views share a namespace.
   std::string key() const;
   /// The SQLSTATEs of the errors that the object does not exist, and that it already exists.
@@ -68,6 +71,8 @@ struct CatalogObject {
 
 /// Begins a source that only one job can read, such as a named replication slot.
 inline constexpr char kExclusiveSource = '!';
+/// Begins a source that is a directory. Only the state of its reader shows whether files were removed.
+inline constexpr const char* kFileSource = "files ";
 
 struct CatalogLinks {
   /// The links of a job at some time.
@@ -84,7 +89,7 @@ struct CatalogLinks {
   std::vector<CatalogObject> uses = {};
   /// What the links of a dataflow were derived from: its previous links, and those of the jobs whose views it takes over.
   std::vector<Version> replaces = {};
-  /// For a new dataflow: the first job that was not yet known when no other job could take its views.
+  /// For a new dataflow: jobs from this number on did not exist when the statement found no job for its views to join.
   std::uint64_t first_unseen_job = 0;
 
   /// False for the job of a script or of an INSERT.

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/record/error_records.hpp>
 #include <weir/wire/view_messages.hpp>
 
 namespace weir::wire {
@@ -24,6 +25,15 @@ WEIR_LAZY_RECORD(ViewQuestions, questions);
 inline constexpr std::string_view kViewJobsPath = "/internal/views";
 
 /// A job that is active or has failed.
+/// Begins the token of an upgrade that suspends failed views.
+inline constexpr std::string_view kSuspensionToken = "suspension-";
+
+struct JobFailure {
+  std::string message;
+  ErrorDetails details = {};
+};
+WEIR_LAZY_RECORD(JobFailure, message, details);
+
 struct ViewJob {
   std::uint64_t id = 0;
   std::string name = {};
@@ -31,12 +41,13 @@ struct ViewJob {
   bool has_failed = false;
   std::uint64_t checkpoint = 0;  // its latest complete one
   bool is_cut = false;
-  std::vector<std::string> views = {};            // in that checkpoint
-  std::vector<std::string> incomplete = {};       // the operators of the views and sinks that have missed a backfill
-  std::map<std::string, std::string> stale = {};  // a notice for each view that no longer follows its tables
-  std::vector<std::string> partial = {};          // those among them that cannot be read
+  std::vector<std::string> views = {};              // in that checkpoint
+  std::vector<std::string> incomplete = {};         // the operators of the views and sinks that have missed a backfill
+  std::map<std::string, std::string> stale = {};    // a notice for each view that no longer follows its tables
+  std::vector<std::string> partial = {};            // those among them that cannot be read
+  std::vector<JobFailure> undone_suspensions = {};  // why the latest attempts to suspend its failed views were undone
 };
-WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale, partial);
+WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale, partial, undone_suspensions);
 
 struct ViewJobs {
   std::vector<ViewJob> jobs;

@@ -12,7 +12,7 @@ from catalogs import BY_REST, BY_SHOP, CatalogTest
 from effort import long_only
 from mysql_server import MySql
 from run import SECONDS
-from servers import PASSWORD, Database
+from servers import PASSWORD, Broker, Database
 from tokens import ADMIN_TOKEN
 
 needs_psql = unittest.skipUnless(shutil.which("psql"), "needs psql")
@@ -85,6 +85,44 @@ class Sharing(DataflowTest):
         self.assertEqual(self.views_by_job(), [["events", "named", "per_minute", "titles"]])
         self.write("clicks", {"page": 1, "ts": "2026-03-01 10:05:00"})
         self.await_rows("TABLE named", [["home", 2], ["home", 1]])
+
+    def test_a_job_whose_files_were_removed_is_not_merged(self):
+        for table in "tu":
+            self.create_table(table, "k INT")
+            self.write(table, {"k": 1})
+        self.sql("""CREATE MATERIALIZED VIEW a AS TABLE t; CREATE MATERIALIZED VIEW b AS TABLE a;
+            CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) AS n FROM u""")
+        self.await_rows("TABLE counted", [[1]])
+        (self.folder / "u" / "2.json").unlink()
+        self.write("u", {"k": 2})
+        self.await_rows("TABLE counted", [[2]])
+        view = "joined WITH ('execution.checkpointing.interval' = '1 h') AS SELECT k, n FROM b, counted"
+        notices = " ".join(self.attempt(f"CREATE MATERIALIZED VIEW {view}")["notices"])
+        self.assertRegex(notices, "keeps its checkpoint interval.*job 2 cannot be computed again.*were removed")
+        self.assertEqual(self.views_by_job(), [["a", "b", "joined"], ["counted"]])
+        self.write("u", {"k": 3})
+        self.await_rows("TABLE joined", [[1, 3]])
+
+    @long_only
+    def test_a_job_whose_topic_cannot_be_read_again_is_not_merged(self):
+        broker = Broker()
+        broker.create("u")
+        self.create_table("t", "k INT")
+        self.write("t", {"k": 1})
+        self.sql(f"""CREATE TABLE u (k INT) WITH ({broker.options("u")}, 'format' = 'json', 'scan.startup.mode' = 'latest-offset');
+            CREATE MATERIALIZED VIEW a AS TABLE t; CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) AS n FROM u""")
+        broker.send("u", [{"k": 1}])
+        self.await_rows("TABLE counted", [[1]])
+        self.assertIn("cannot be computed again", str(self.attempt("CREATE MATERIALIZED VIEW joined AS SELECT k, n FROM a, counted")))
+        self.await_rows("TABLE joined", [[1, 1]])
+
+    def test_a_name_means_its_view_rather_than_the_job_of_an_earlier_view(self):
+        for table in "tu":
+            self.create_table(table, "k INT")
+        self.sql("""CREATE MATERIALIZED VIEW a AS TABLE t; CREATE MATERIALIZED VIEW b AS TABLE t; CREATE MATERIALIZED VIEW c AS TABLE u;
+            DROP MATERIALIZED VIEW a; CREATE MATERIALIZED VIEW a AS TABLE u; DROP MATERIALIZED VIEW c""")
+        self.weir("cancel", "a")
+        self.assertEqual([name for name, *_ in self.sql("SHOW MATERIALIZED VIEWS")], ["b"])
 
     def test_a_view_is_filled_from_the_right_column_of_nested_aggregates(self):
         self.create_table("t", "k INT")
@@ -274,8 +312,51 @@ class Failures(DataflowTest):
         self.await_rows("TABLE best", [[50]])
         self.wait_until(lambda: not self.attempt("TABLE best")["notices"], "the end of the notice")
 
+    def test_views_that_fail_on_the_same_row_are_all_suspended(self):
+        self.create_table("t", "k INT, x INT")
+        self.write("t", {"k": 1, "x": 5})
+        failing = [f"v{i}" for i in range(3)]
+        self.sql("CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM t")
+        for i, view in enumerate(failing):
+            self.sql(f"CREATE MATERIALIZED VIEW {view} AS SELECT k, {i} / x AS share FROM t")
+        self.write("t", {"k": 2, "x": 0})
+        self.wait_until(lambda: all("has failed;" in str(self.attempt(f"TABLE {view}")) for view in failing), "the suspensions")
+        self.write("t", {"k": 3, "x": 1})
+        self.await_rows("TABLE counted", [[3]])
+
+    def test_a_view_that_has_failed_by_itself_does_not_block_the_repair_of_its_input(self):
+        self.create_table("t", "x INT")
+        self.write("t", {"x": 5})
+        self.sql("""CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM t;
+            CREATE MATERIALIZED VIEW a AS SELECT x, 10 / x AS y FROM t; CREATE MATERIALIZED VIEW b AS SELECT y / (x - 1) FROM a""")
+        for x, view in (1, "b"), (0, "a"):
+            self.write("t", {"x": x})
+            self.wait_until(lambda view=view: f"'{view}' has failed;" in str(self.attempt(f"TABLE {view}")), "the suspension")
+        self.sql("ALTER MATERIALIZED VIEW a AS SELECT x, 10 / NULLIF(x, 0) AS y FROM t")
+        self.sql("ALTER MATERIALIZED VIEW b AS SELECT SUM(y) FROM a")
+        self.await_rows("TABLE b", [[12]])
+
 
 class Meaning(DataflowTest):
+    def test_the_input_of_an_aggregate_cannot_follow_the_clock(self):
+        self.create_table("t", "k INT, ts TIMESTAMP(3)")
+        recent = "ts > NOW() - INTERVAL '1' HOUR"
+        for query in (
+            f"SELECT COUNT(*) FILTER (WHERE {recent}) FROM t",
+            f"SELECT k, SUM(CASE WHEN {recent} THEN 1 END) FROM t GROUP BY k",
+            f"SELECT {recent}, COUNT(*) FROM t GROUP BY {recent}",
+            f"SELECT COUNT(CASE WHEN {recent} THEN 1 END) OVER (PARTITION BY k) FROM t",
+        ):
+            self.refused(f"CREATE MATERIALIZED VIEW v AS {query}", "only as a conjunct")
+
+    def test_the_row_of_a_global_aggregate_does_not_expire(self):
+        self.create_table("t", "k INT")
+        self.sql("CREATE MATERIALIZED VIEW counted WITH ('table.exec.state.ttl' = '1 h') AS SELECT COUNT(*) FROM t")
+        self.await_rows("TABLE counted", [[0]])
+        self.weir("rescale", "counted", "2")
+        self.write("t", {"k": 1})
+        self.await_rows("TABLE counted", [[1]])
+
     @needs_psql
     def test_a_view_has_the_rows_of_its_query(self):
         self.create_table("t", "k STRING, x INT, big INT, price DOUBLE, d DATE, wrapped AS big + big")

@@ -55,7 +55,12 @@ void ClusterChange::pursue_backfill() {
 bool ClusterChange::absorbs(FailedBy by, const TaskFailure& failure) {
   const ProcessingTime now = job_.now();
   if (absorbed_attempt_ != 0 && absorbed_attempt_ == job_.attempt) return true;
-  if (!backfills()) return !(by == FailedBy::Environment && tries_revival()) && driver_.absorbs(failure, now);
+  if (!backfills()) {
+    failure_ = failure.details;
+    const bool is_absorbed = !(by == FailedBy::Environment && tries_revival()) && driver_.absorbs(failure, now);
+    failure_ = {};
+    return is_absorbed;
+  }
   if (by == FailedBy::Environment || job_.supervisor.phase() == JobSupervisor::Phase::Stopping) return false;
   if (tried() == 0 && !backfill_->is_deployed()) return false;
   if (by == FailedBy::Code && tried() == 0 && backfill::change_of(failure.operator_name) == 0) return false;
@@ -167,7 +172,7 @@ Result<void> ClusterChange::withdraw() {
 
 void ClusterChange::undone(const std::string& why) {
   warn("change " + std::to_string(change_.id) + " was undone: " + why);
-  log_end({job_.id, change_.id, why, job_.environment.wall_clock_ms()});
+  log_end({.job = job_.id, .change = change_.id, .why = why, .ended_ms = job_.environment.wall_clock_ms(), .failure = failure_});
 }
 
 void ClusterChange::log_end(const command::EndChange& end) {

@@ -108,6 +108,7 @@ class ClusterChange final : private ChangeEnvironment {
   PendingChange change_;  // the driver's current or last change
   std::optional<BackfillDriver> backfill_;
   std::uint64_t absorbed_attempt_ = 0;  // the last attempt whose failure counted against a backfill
+  SharedErrorDetails failure_;          // while the driver decides whether it undoes the change
   std::optional<Prepared> prepared_;
 };
 

@@ -144,7 +144,8 @@ struct EndedChange {
   std::vector<api::Note> details = {};
   std::string author = {};
   ChangeKind kind = ChangeKind::Other;
-  std::string public_what = {};  // as in PlanStep
+  std::string public_what = {};     // as in PlanStep
+  SharedErrorDetails failure = {};  // of the task whose failure has undone it
 
   friend bool operator==(const EndedChange&, const EndedChange&) = default;
 };

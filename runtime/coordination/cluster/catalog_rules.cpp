@@ -11,6 +11,7 @@ namespace weir {
 namespace {
 
 constexpr const char* kChangeDependents = "; drop or change the dependents first";
+constexpr const char* kBeingMerged = "the job's views are moving to another job; try again when that has ended";
 constexpr const char* kChangedConcurrently = "the job's views were changed concurrently; try again";
 
 /// Identifies a job, or with job 0 the stored entry of an object.
@@ -177,6 +178,24 @@ bool has_unseen_neighbor(const ClusterState& state, const CatalogLinks& links) {
          });
 }
 
+/// Whether a pending upgrade of another job takes over the views of this one. They would return if they were dropped meanwhile.
+bool is_being_merged(const ClusterState& state, JobId id) {
+  const JobRecord* merged = state.job(id);
+  if (merged == nullptr) return false;
+  const CatalogLinks links = links_of_job(id, merged->spec.name, merged->plan.links);
+  return std::ranges::any_of(state.jobs(), [&](const auto& entry) {
+    const JobRecord& job = entry.second;
+    return job.wish != JobWish::Cancel && std::ranges::any_of(job.pending, [&](const PendingChange& change) {
+             return change.step.links && links_of_job(job.id, job.spec.name, after(job.plan, change.step).links).supersedes(links);
+           });
+  });
+}
+
+Result<void> check_removal(const ClusterState& state, JobId job) {
+  if (is_being_merged(state, job)) return Error{kBeingMerged, sqlstate::kSerializationFailure};
+  return LinkCheck(state, {job, ""}, {}).run();
+}
+
 Result<void> check_links(const ClusterState& state, const command::Submit& submit) {
   const auto repeats = [&](const auto& job) { return !submit.token.empty() && job.second.token == submit.token; };
   if (!submit.spec.links || std::ranges::any_of(state.jobs(), repeats)) return {};
@@ -198,12 +217,10 @@ Result<void> check_links(const ClusterState& state, const command::ChangeJob& ch
 }
 
 Result<void> check_links(const ClusterState& state, const command::Wish& wish) {
-  return wish.wish == JobWish::Cancel ? LinkCheck(state, {wish.job, ""}, {}).run() : Result<void>();
+  return wish.wish == JobWish::Cancel ? check_removal(state, wish.job) : Result<void>();
 }
 
-Result<void> check_links(const ClusterState& state, const command::ForgetJob& forget) {
-  return LinkCheck(state, {forget.job, ""}, {}).run();
-}
+Result<void> check_links(const ClusterState& state, const command::ForgetJob& forget) { return check_removal(state, forget.job); }
 
 Result<void> check_links(const ClusterState& state, const command::ChangeEntries& command) {
   for (const EntryChange& change : command.changes) {
@@ -215,7 +232,10 @@ Result<void> check_links(const ClusterState& state, const command::ChangeEntries
 
 Result<void> check_links(const ClusterState& state, const command::DropObjects& drop) {
   std::set<LinkHolder> dropped;
-  for (const JobId job : drop.jobs) dropped.emplace(job, "");
+  for (const JobId job : drop.jobs) {
+    if (is_being_merged(state, job)) return Error{kBeingMerged, sqlstate::kSerializationFailure};
+    dropped.emplace(job, "");
+  }
   for (const EntryChange& change : drop.changes) dropped.emplace(0, change.name);
   for (const auto& [holder, links] : links_by_holder(state)) {
     if (dropped.contains(holder)) continue;

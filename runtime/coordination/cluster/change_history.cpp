@@ -121,7 +121,7 @@ Result<Applied> undo_change(JobRecord& job, const command::EndChange& end) {
   if (found == job.pending.end() || waiting == is_under_way(job, end.change)) {
     return Error{change_text(job, end.change) + (waiting ? " is not waiting" : " is not in progress")};
   }
-  remember_ended(job, std::move(*found), {.ended_ms = end.ended_ms, .undone = end.why});
+  remember_ended(job, std::move(*found), {.ended_ms = end.ended_ms, .undone = end.why, .failure = end.failure});
   job.pending.erase(found);
   return Applied{.job = job.id, .change = end.change};
 }

@@ -187,6 +187,7 @@ struct EndChange {
   std::string why;
   std::int64_t ended_ms = 0;
   enum class Which : std::uint8_t { UnderWay, Waiting } which = Which::UnderWay;  // refused when the change is the other
+  SharedErrorDetails failure = {};                                                // as in EndedChange
 
   friend bool operator==(const EndChange&, const EndChange&) = default;
 };

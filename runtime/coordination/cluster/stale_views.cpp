@@ -43,7 +43,10 @@ class StaleViewFinder {
   std::string cause_in_job(const CatalogObject& used) const {
     const JobRecord* job = state_.job(used.job);
     if (job == nullptr || !job->ended()) return "";
-    const auto succeeds = [&](const auto& other) { return !other.second.ended() && other.second.spec.name == job->spec.name; };
+    const auto succeeds = [&](const auto& other) {
+      const JobRecord& next = other.second;
+      return !next.ended() && next.spec.name == job->spec.name && (next.plan.links.empty() || views_.contains({next.id, used.key()}));
+    };
     if (std::ranges::any_of(state_.jobs(), succeeds)) return "";
     return "it depends on " + used.label() + ", whose job " + std::to_string(job->id) + (job->failed() ? " has failed" : " is stopped");
   }

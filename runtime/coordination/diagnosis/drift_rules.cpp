@@ -22,7 +22,7 @@ constexpr std::array<DriftRule, 4> kDriftRules{{
     {drift::kHeldTables, Cause::HeldTables, "table", " holds back the changes of ", "",
      "`weir mirror JOB` lists the tables with the reasons, and resumes, copies or skips them."},
     {drift::kDeadLetters, Cause::DifferingRows, "row", " has set aside ", " that the target refuses",
-     "The table weir_mirror_dead_letters in the target has the rows and the errors."},
+     "The target has the rows and the errors in a table whose name begins with weir_mirror_dead_letters."},
     {drift::kDifferingRows, Cause::DifferingRows, "row", " found a difference between source and target in ", "",
      "`weir verify JOB --repair` lists the rows and repairs them."},
     {drift::kTablesWithStaleRows, Cause::DifferingRows, "table", " has missed a removal of rows from ",

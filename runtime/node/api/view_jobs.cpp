@@ -22,6 +22,19 @@ bool has_stale_rows(const LiveJob& live) {
   });
 }
 
+/// An older attempt has nothing to do with the present failure, since the job has run in between.
+std::vector<wire::JobFailure> undone_suspensions(const JobRecord& job) {
+  constexpr std::int64_t kLongestGapMs = 300'000;
+  std::vector<wire::JobFailure> failures;
+  std::int64_t next_ms = job.ended_ms;
+  for (const EndedChange& change : job.changes) {
+    if (change.undone.empty() || !change.token.starts_with(wire::kSuspensionToken) || change.ended_ms + kLongestGapMs < next_ms) break;
+    failures.push_back({change.undone, *change.failure});
+    next_ms = change.asked_ms;
+  }
+  return failures;
+}
+
 }  // namespace
 
 void get_view_jobs(const LeaderCall& asked) {
@@ -40,6 +53,7 @@ void get_view_jobs(const LeaderCall& asked) {
       job.stale[name] = view.notice;
       if (view.is_partial) job.partial.push_back(name);
     }
+    if (record.failed()) job.undone_suspensions = undone_suspensions(record);
     if (record.manifests.empty()) continue;
     job.is_cut = is_cut_through_views(record.manifests.front());
     for (const OperatorParts& stored : record.manifests.front().operators) {

@@ -18,10 +18,11 @@
 namespace weir::shell {
 namespace {
 
+constexpr std::size_t kLongestStoredFailure = 2000;  // bytes; each suspended view has a copy in the replicated state
+
 /// Returns the operator with this name and all operators downstream of it. Edges are in the order of their receivers.
 std::set<NodeId> operators_after(const JobGraph& graph, const std::string& name) {
   const auto failed = std::ranges::find(graph.nodes, name, &GraphNode::name);
-  if (failed == graph.nodes.end()) throw Failure("the failure is not that of an operator");
   std::set<NodeId> found{static_cast<NodeId>(failed - graph.nodes.begin())};
   for (const GraphEdge& edge : graph.edges) {
     if (found.contains(edge.from)) found.insert(edge.to);
@@ -51,8 +52,8 @@ bool reads_table(const sql::RelationPtr& sink, const std::string& table, const s
   return false;
 }
 
-/// Returns keys. Of a shared source, the narrowest part that explains the failure counts: a column that no view needs may be that of the
-/// key or the watermark.
+/// Returns the keys of the views that the failed operator feeds. If a shared source names a column, only the views that need it count. If
+/// there are none, as for a column of the key or the watermark, all readers of the table count.
 std::set<std::string> failed_views(const sql::ScriptJob& job, const ErrorDetails& failure) {
   const sql::JobRelations& relations = *job.planned.relations;
   const std::set<NodeId> operators = operators_after(job.planned.graph, failure.operator_name);
@@ -101,11 +102,17 @@ std::vector<std::string> operators_of_suspended(const sql::PlannedJob& before, c
   return operators;
 }
 
-SuspensionPlan views_to_suspend(const ScriptBundle& bundle, const Options& options, const ErrorDetails& failure) {
+SuspensionPlan views_to_suspend(const ScriptBundle& bundle, const Options& options, const std::vector<wire::JobFailure>& failures) {
   const sql::PlannedScript planned = plan_bundle(bundle, options);
   const sql::ScriptJob& job = *planned.jobs().at(0);
   const sql::JobRelations& relations = *job.planned.relations;
-  const std::set<std::string> affected = views_affected_by(job, failure);
+  std::map<std::string, std::string> affected;  // with their errors
+  for (const auto& [message, details] : failures) {
+    if (std::ranges::count(job.planned.graph.nodes, details.operator_name, &GraphNode::name) == 0) continue;
+    for (const std::string& key : views_affected_by(job, details))
+      affected.try_emplace(key, sql::shortened(message, kLongestStoredFailure));
+  }
+  if (affected.empty()) throw Failure("the failure is not that of an operator");
   CatalogLinks suspended;
   bool has_others = false;
   for (const sql::RelationPtr& relation : relations.sinks) {
@@ -116,7 +123,8 @@ SuspensionPlan views_to_suspend(const ScriptBundle& bundle, const Options& optio
       continue;
     }
     CatalogObject& view = suspended.defines.emplace_back(*std::ranges::find(job.views, sink.name(), &CatalogObject::name));
-    view.failure = "it has failed";
+    view.failure = affected.at(view.key());
+    view.follows_failure = std::ranges::any_of(view.reads, [&](const std::string& key) { return affected.contains(key); });
     view.layout = sink.view_layout(relations.streams.at(&sink.input())).text();
   }
   if (!has_others || suspended.defines.empty()) throw Failure("the failure affects all views of the job");
@@ -138,8 +146,8 @@ SuspensionPlan views_to_suspend(const ScriptBundle& bundle, const Options& optio
 
 api::ScriptInfo plan_suspension(const api::ScriptRequest& request) {
   try {
-    const auto failure = api::from_json<ErrorDetails>(request.script).or_throw();
-    return {.printed = api::to_json(views_to_suspend(read_owned_bundle(request.name.value()), Options(request.options), failure))};
+    const auto failures = api::from_json<JobFailures>(request.script).or_throw().failures;
+    return {.printed = api::to_json(views_to_suspend(read_owned_bundle(request.name.value()), Options(request.options), failures))};
   } catch (...) {
     return {.errors = {{current_exception_text()}}};
   }

@@ -4,6 +4,7 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/clock_conditions.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/union_all.hpp>
 #include <weir/sql/window_table.hpp>
@@ -37,6 +38,7 @@ class GroupPlanner {
             return one.call.kind == rows::AggregateKind::FirstValue || one.call.kind == rows::AggregateKind::LastValue;
           });
     }
+    for (const Expression& value : values_) refuse_clock_condition(value, binder_.settings(), location_);
     const Extended with_values = extended(input_, values_, location_);
     input_ = with_values.relation;
     columns_ = with_values.columns;
@@ -45,8 +47,9 @@ class GroupPlanner {
     spec.calls = calls_of_columns();
     spec.windowing = windowing_;
     if (windowing_) spec.firing = bind_firing(*windowing_, binder_.settings(), location_);
-    if (!windowing_ && !binder_.settings().batch) spec.time_to_live = binder_.settings().state_ttl;
     spec.has_row_for_no_rows = binder_.settings().aggregates_empty_input() && spec.keys.empty() && !windowing_;
+    // That row must always exist, so its group never expires.
+    if (!windowing_ && !binder_.settings().batch && !spec.has_row_for_no_rows) spec.time_to_live = binder_.settings().state_ttl;
     spec.at_end = binder_.settings().batch && !windowing_;
     RelationPtr groups = std::make_shared<GroupBy>(input_, spec, location_);
     const bool has_total = key_count() == 0 || (binder_.context().follows_postgres() && std::ranges::count(sets_, ColumnList()) > 0);

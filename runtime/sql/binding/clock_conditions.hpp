@@ -14,7 +14,7 @@ bool reads_clock(const Expression& expression);
 /// Returns the rows that satisfy all conjuncts. Throws SqlError.
 RelationPtr bind_filter(QueryBinder& binder, RelationPtr input, const Expressions& conjuncts, const Location& location);
 
-/// Throws SqlError if a condition that cannot be a temporal filter reads the clock, and would have to be evaluated again.
+/// Throws SqlError if a condition that cannot be a temporal filter, or the input of an aggregate, reads the clock, and would have to be evaluated again.
 void refuse_clock_condition(const Expression& condition, const ScriptSettings& settings, const Location& location);
 
 }  // namespace weir::sql

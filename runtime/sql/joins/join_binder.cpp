@@ -4,6 +4,7 @@
 #include <weir/sql/block_scope.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/clock_conditions.hpp>
 #include <weir/sql/former_time.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/join_operators.hpp>
@@ -115,6 +116,7 @@ class JoinBinder {
     Block pairs = block_of(joined(clause), right.scope);
     BlockScope scope(binder_, pairs, {.clause = "ON", .subqueries = &values});
     clause.condition = bind_condition(*from_.on, scope, binder_.context(), "ON");
+    refuse_clock_condition(clause.condition, binder_.settings(), from_.on->location);
     clause.type = type_of_join(from_.join);
     return block_of(joined(std::move(clause)), right.scope);
   }

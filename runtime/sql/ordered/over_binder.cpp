@@ -10,6 +10,7 @@
 #include <weir/sql/bound_aggregate.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/clock_conditions.hpp>
 #include <weir/sql/missing_functions.hpp>
 #include <weir/sql/over_window.hpp>
 #include <weir/sql/postgres_calls.hpp>
@@ -105,7 +106,10 @@ class OverBinder {
   void bind_aggregate_call(Bound& bound) {
     bound.aggregate = bind_aggregate(*bound.syntax, [&](const syntax::Expr& argument) { return value_of(argument); }, binder_.context());
     bound.aggregate.call.rounds_steps = true;
-    for (const Expression& value : bound.aggregate.inputs()) bound.arguments.push_back(add_value(value));
+    for (const Expression& value : bound.aggregate.inputs()) {
+      refuse_clock_condition(value, binder_.settings(), bound.syntax->location);
+      bound.arguments.push_back(add_value(value));
+    }
     const rows::DataType& type = bound.aggregate.call.type;
     bound.call.result.type = bound.aggregate.of_no_rows().is_null() ? type.or_null() : type;
     bound.call.result.origin = bound.aggregate.text(*block_.relation);

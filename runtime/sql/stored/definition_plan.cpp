@@ -24,6 +24,7 @@ namespace weir::sql {
 namespace {
 
 constexpr std::size_t kLongestStoredName = 200;  // bytes, as for the name of a job
+constexpr const char* kZoneSetting = "table.local-time-zone";
 
 /// An ALTER has `must_replace` set.
 syntax::Statement parse_definition(ScriptText& text, const Placeholders& placeholders) {
@@ -165,7 +166,8 @@ class DefinitionPlanner {
     } catch (const SqlError& error) {
       if (!chooses_dialect || error.is(kNotMaintainable)) throw;
       assign_setting(view.table.options, {{kDialectSetting}, {kFlinkDialect}});
-      plan_.notices.push_back("the view follows Flink's rules, because its query is not valid in this session: " + error.message());
+      plan_.notices.push_back("the view follows Flink's rules, because its query cannot be materialized in the session's dialect: " +
+                              error.message());
       try {
         return plan_dataflow_view(view);
       } catch (const SqlError&) {  // NOLINT(bugprone-empty-catch): the error in the session's dialect is reported
@@ -178,7 +180,8 @@ class DefinitionPlanner {
   void complete_view(syntax::Statement& view, const CatalogObject* old) {
     syntax::Statement base;
     if (view.must_replace) base = parse_view_header(texts_.emplace_back("<stored view>", old->definition));
-    else if (script_.time_zone != "UTC") base.table.options.push_back({{"table.local-time-zone"}, {script_.time_zone}});
+    else if (script_.time_zone != "UTC") base.table.options.push_back({{kZoneSetting}, {script_.time_zone}});
+    if (view.must_replace && !view.argument.text.empty()) note_other_zone(view.table.options, base.table.options);
     for (const syntax::Option& option : view.table.options) {
       plan_.settings[option.key.text] = option.value.text;
       if (!is_upgrade_setting(option.key.text)) assign_setting(base.table.options, option);
@@ -192,6 +195,12 @@ class DefinitionPlanner {
       view.argument.text = canonical_query(view.argument.text);
     }
     view.if_exists = view.or_replace = view.must_replace = false;
+  }
+
+  void note_other_zone(const ViewSettings& given, const ViewSettings& stored) {
+    const std::string zone = setting_of(stored, kZoneSetting).empty() ? "UTC" : setting_of(stored, kZoneSetting);
+    if (zone == script_.time_zone || !setting_of(given, kZoneSetting).empty()) return;
+    plan_.notices.push_back("the view keeps the time zone " + zone + ", unlike this session; to change it, set '" + kZoneSetting + "'");
   }
 
   /// Returns the query as releases up to 0.21 store it.
@@ -311,8 +320,7 @@ class DefinitionPlanner {
     DefinitionTrial before([this] { return objects_; }, script_, connectors_);
     DefinitionTrial after([&] { return objects; }, script_, connectors_);
     for (const CatalogObject* view : views_mentioning(changed, objects_)) {
-      const bool is_local = view->kind == CatalogObject::Kind::MaterializedView && view->job == 0;
-      if (changed.kind == CatalogObject::Kind::MaterializedView && !is_local) continue;
+      if (changed.kind == CatalogObject::Kind::MaterializedView && !view->is_local_view()) continue;
       const std::string problem = problem_of(*view, after);
       if (!problem.empty() && problem_of(*view, before).empty())
         return changed.label() + " is used by " + view->label() + ", which the change would break: " + problem;

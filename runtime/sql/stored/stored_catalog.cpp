@@ -178,8 +178,7 @@ std::vector<CatalogObject> StoredCatalog::used_objects() const {
 std::vector<CatalogObject> StoredCatalog::dependencies(Uses uses) const {
   std::vector<CatalogObject> all;
   for (const auto& [key, used] : used_) {
-    const bool is_own_view = used.object->kind == CatalogObject::Kind::MaterializedView && used.object->job == 0;
-    if (is_own_view || (uses == Uses::Direct && !used.is_direct)) continue;
+    if (used.object->is_local_view() || (uses == Uses::Direct && !used.is_direct)) continue;
     CatalogObject& object = all.emplace_back(*used.object);
     object.definition.clear();
     if (object.is_relation() && !uses_all_columns_)

@@ -35,10 +35,9 @@ std::string source_of_table(const CatalogEntryPtr& table, const rows::TableConne
   const std::string shared = shared_source_key(scanned);
   const bool is_exclusive =
       !scanned.reading.consumes.empty() && (shared.empty() || scanned.table.connected.spec().options.all().contains("slot.name"));
-  return std::string(is_exclusive ? 1 : 0, kExclusiveSource) + (shared.empty() ? "table " + ascii::lowercase(table->name.text) : shared);
+  const char* const kind = scanned.table.connected.connector() == "filesystem" ? kFileSource : "table ";
+  return std::string(is_exclusive ? 1 : 0, kExclusiveSource) + (shared.empty() ? kind + ascii::lowercase(table->name.text) : shared);
 }
-
-bool is_local_view(const CatalogObject& object) { return object.kind == CatalogObject::Kind::MaterializedView && object.job == 0; }
 
 }  // namespace
 
@@ -77,11 +76,11 @@ void record_inputs(CatalogObject& view, const std::string& text, const Catalog& 
 AddedView add_stored_view(const syntax::Name& name, const Catalog& catalog, JobPlanner& planner) {
   StoredCatalog* stored = catalog.stored();
   const CatalogObject* object = stored == nullptr ? nullptr : stored->object(CatalogObject::Kind::MaterializedView, name.text);
-  if (object == nullptr || !is_local_view(*object))
+  if (object == nullptr || !object->is_local_view())
     throw SqlError(name.location, "only the cluster's catalog can execute a materialized view; use CREATE or ALTER MATERIALIZED VIEW");
   const CatalogEntryPtr entry = stored->use(object->kind, name);
   const ViewSettings& settings = entry->table.options;
-  const bool is_alone = stored->names(is_local_view).size() == 1;
+  const bool is_alone = stored->names(&CatalogObject::is_local_view).size() == 1;
   if (!is_alone && !may_share_job(settings)) throw SqlError(name.location, "the settings of " + object->label() + " need a job of its own");
   AddedView added{*object, check_expansion({.from = syntax::From{.path = {{"weir"}, {"public"}, name}}}, catalog)};
   if (object->failure.empty()) added.object.columns = catalog_columns(planner.add_view(entry, catalog, script_settings_of(settings)));

@@ -88,6 +88,7 @@ struct EndChange {
   why @2 :Text;
   endedMs @3 :Int64;
   waiting @4 :Bool;            # of a change that is not under way
+  failure @5 :Data;            # ErrorDetails, by field name; absent unless a task has failed
 }
 
 struct EnterStage {

@@ -306,6 +306,9 @@ class CommandWriter {
     end.setWhy(text(ours.why));
     end.setEndedMs(ours.ended_ms);
     end.setWaiting(ours.which == command::EndChange::Which::Waiting);
+    if (ours.failure == SharedErrorDetails()) return;
+    const std::string failure = wire::encode<ErrorDetails>(*ours.failure);
+    end.setFailure({reinterpret_cast<const capnp::byte*>(failure.data()), failure.size()});
   }
   void operator()(const command::EnterStage& ours) {
     auto enter = stored_.initEnterStage();
@@ -388,8 +391,11 @@ command::ChangeJob read(schema::ChangeJob::Reader stored) {
 
 command::EndChange read(schema::EndChange::Reader stored) {
   using Which = command::EndChange::Which;
-  return {stored.getJob(), stored.getChange(), text(stored.getWhy()), stored.getEndedMs(),
-          stored.getWaiting() ? Which::Waiting : Which::UnderWay};
+  command::EndChange end{stored.getJob(), stored.getChange(), text(stored.getWhy()), stored.getEndedMs(),
+                         stored.getWaiting() ? Which::Waiting : Which::UnderWay};
+  if (stored.hasFailure())
+    end.failure = wire::decode<ErrorDetails>(std::string(stored.getFailure().begin(), stored.getFailure().end())).or_throw();
+  return end;
 }
 
 command::EnterStage read(schema::EnterStage::Reader stored) { return {stored.getJob(), stored.getChange(), text(stored.getStage())}; }

@@ -215,7 +215,12 @@ void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
   stored.setUndone(text(ours.undone));
   stored.setPauseMs(ours.pause_ms.value_or(-1));
   stored.setMovedBytes(ours.moved_bytes);
-  write_fields(ChangeFields{.author = ours.author, .details = ours.details, .kind = ours.kind, .public_what = ours.public_what}, stored);
+  write_fields(ChangeFields{.author = ours.author,
+                            .details = ours.details,
+                            .kind = ours.kind,
+                            .public_what = ours.public_what,
+                            .failure = details_if_any(ours.failure)},
+               stored);
   const std::vector<std::string> notes = legacy::with_author(ours.notes, ours.author);
   if (!notes.empty()) write_texts(notes, stored.initNotes(size_of(notes)));
   stored.setToken(text(ours.token));
@@ -232,7 +237,8 @@ EndedChange read(schema::EndedChange::Reader stored) {
   return legacy::upgraded(EndedChange{stored.getId(), text(stored.getWhat()), stored.getAskedMs(), stored.getEndedMs(),
                                       text(stored.getUndone()), pause < 0 ? std::nullopt : std::optional(pause), stored.getMovedBytes(),
                                       text(stored.getToken()), read_texts(stored.getStages()), read_texts(stored.getNotes()),
-                                      std::move(fields.details), std::move(fields.author), fields.kind, std::move(fields.public_what)});
+                                      std::move(fields.details), std::move(fields.author), fields.kind, std::move(fields.public_what),
+                                      fields.failure ? SharedErrorDetails(*fields.failure) : SharedErrorDetails()});
 }
 
 void write(const Probation& ours, schema::Probation::Builder stored) {

@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include <weir/coordination/job_change.hpp>
+#include <weir/record/error_records.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir::wire {
@@ -16,8 +17,9 @@ struct ChangeFields {
   std::optional<BackfillStep> backfill = {};
   ChangeKind kind = ChangeKind::Other;
   std::string public_what = {};
+  std::optional<ErrorDetails> failure = {};
 };
-WEIR_LAZY_RECORD(ChangeFields, author, details, backfill, kind, public_what);
+WEIR_LAZY_RECORD(ChangeFields, author, details, backfill, kind, public_what, failure);
 
 /// Stores a message in the member `fields` of a Cap'n Proto struct.
 template <NamedRecord M>
