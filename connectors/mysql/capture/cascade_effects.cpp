@@ -9,15 +9,24 @@ namespace weir::mysql::cdc {
 namespace {
 
 std::optional<databases::Suspicion> suspicion_of(const TableSchema& schema) {
-  using databases::ReferentialAction;
   const auto is_text = [&](const std::string& name) { return schema.find(name) && schema.columns[*schema.find(name)].is_text(); };
   std::optional<databases::Suspicion> suspicion;
   for (const ForeignKey& key : schema.foreign_keys) {
-    const bool updates = key.on_delete == ReferentialAction::SetNull || key.on_update != ReferentialAction::None;
-    if (updates && std::ranges::any_of(schema.columns, &Column::is_generated)) return databases::Suspicion::AnyRow;
+    if (key.updates_rows() && std::ranges::any_of(schema.columns, &Column::is_generated)) return databases::Suspicion::AnyRow;
     if (key.cascades() && std::ranges::any_of(key.columns, is_text)) suspicion = databases::Suspicion::Orphans;
   }
   return suspicion;
+}
+
+/// Whether a cascade of that kind may change the columns in whose order the table is copied.
+bool may_move_rows(const TableSchema& schema, const ScanProgress& progress, CascadeEffects::Change change) {
+  using databases::ReferentialAction;
+  const auto position = [&](const std::string& name) { return schema.follow(name); };
+  return std::ranges::any_of(schema.foreign_keys, [&](const ForeignKey& key) {
+    const bool updates =
+        change == CascadeEffects::Change::Delete ? key.on_delete == ReferentialAction::SetNull : key.on_update != ReferentialAction::None;
+    return updates && std::ranges::find_first_of(key.columns, progress.order_columns, {}, position, position) != key.columns.end();
+  });
 }
 
 bool is_read(const TrackedTable* table) {
@@ -69,7 +78,9 @@ void CascadeEffects::on_change(const TableName& parent, const RowShape* shape, s
     }
     for (const auto& [scan, progress] : session_.find(child)->scans) {
       if (!progress.has_rows()) continue;
-      if (progress.keeps_rows && progress.is_copying && !after.empty()) disturbed_copies_.emplace(child, scan);
+      const Change change = after.empty() ? Change::Delete : Change::Update;
+      if (progress.keeps_rows && progress.is_copying && may_move_rows(session_.find(child)->schema, progress, change))
+        disturbed_copies_.emplace(child, scan);
       else if (scan != kParentScan && !followers.contains(scan)) KeepingPolicy(session_).on_missed_cascade(child, scan, parent);
     }
   }
@@ -95,7 +106,7 @@ void CascadeEffects::on_any_deletion(const TableName& table) {
 void CascadeEffects::restart_copies() {
   for (const auto& [table, scan] : std::exchange(disturbed_copies_, {}))
     KeepingPolicy(session_).copy_again(session_.edit(table), session_.scan(scan),
-                                       "may have got other keys by a cascade during its snapshot");
+                                       "has received a cascade that may have changed its primary keys during its snapshot");
 }
 
 void CascadeEffects::suspect_all() {

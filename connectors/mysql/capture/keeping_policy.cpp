@@ -19,6 +19,16 @@ bool has_new_columns(const TableDefinition& before, const TableDefinition& after
   return std::ranges::any_of(after.columns, [&](const auto& column) { return !databases::find_column(before, column); });
 }
 
+/// Whether a wider type gives old values another text, such as 1.5000 for 1.50. The kept rows would no longer match those of the log.
+bool has_other_texts(const TableDefinition& before, const TableDefinition& after) {
+  return std::ranges::any_of(before.columns, [&](const auto& column) {
+    const auto place = databases::find_column(after, column);
+    if (!place) return false;
+    const databases::ColumnType& type = after.columns[*place].type;
+    return type.scale != column.type.scale || (type.kind == databases::TypeKind::Float && type.size != column.type.size);
+  });
+}
+
 /// Nothing if the schemas lack a column of the key.
 std::optional<std::vector<CascadeRule::ColumnPair>> column_pairs(const ForeignKey& key, const TableSchema& child,
                                                                  const TableSchema& parent) {
@@ -51,12 +61,8 @@ void add_parent_scan(CaptureOptions& options) {
 
 /// The server computes a generated column again when a cascade updates its row, which the task cannot do.
 bool KeepingPolicy::follows_cascades(const TrackedTable& table, const Scan& scan) const {
-  using databases::ReferentialAction;
-  const auto updates = [](const ForeignKey& key) {
-    return key.on_delete == ReferentialAction::SetNull || key.on_update != ReferentialAction::None;
-  };
   if (!table.scans.at(scan.name).keeps_rows) return false;
-  if (std::ranges::any_of(table.schema.foreign_keys, updates) &&
+  if (std::ranges::any_of(table.schema.foreign_keys, &ForeignKey::updates_rows) &&
       std::ranges::any_of(RowShape(scan, table.name, table.schema).columns, &Column::is_generated))
     return false;
   return std::ranges::all_of(session_.ancestors(table), [&](const auto& ancestor) {
@@ -147,8 +153,8 @@ void KeepingPolicy::review(TrackedTable& table, const std::vector<std::string>& 
     const auto is_rewritten = [&](const auto& column) { return std::ranges::count(rewritten, column.name) > 0; };
     progress.kept_definition = databases::pack_definition(now);
     if (!progress.has_rows()) continue;
-    if (databases::needs_copy(before, now) || has_new_columns(before, now) || std::ranges::any_of(now.columns, is_rewritten) ||
-        !CopyOrder::is_valid(progress, table.schema)) {
+    if (databases::needs_copy(before, now) || has_new_columns(before, now) || has_other_texts(before, now) ||
+        std::ranges::any_of(now.columns, is_rewritten) || !CopyOrder::is_valid(progress, table.schema)) {
       copy_again(table, scan, "was altered in a way that may change its rows");
     } else {
       session_.batch.groups.push_back({shape_of(scan, table.name, table.schema, progress), session_.time});

@@ -15,7 +15,7 @@ namespace {
 
 using databases::TableDefinition;
 
-void restart_copy(ScanProgress& progress) {
+void restart_mirror_copy(ScanProgress& progress) {
   if (progress.is_suspended()) return;
   progress = {.is_copying = true, .definition = std::move(progress.definition), .in_background = progress.in_background};
 }
@@ -92,7 +92,7 @@ void ScanPolicy::announce(const TrackedTable& table, const Scan& scan, ScanProgr
   if (progress.is_suspended()) return;
   const TableDefinition definition = definition_of(table);
   const bool is_incompatible = !progress.definition.empty() && needs_copy(databases::unpack_definition(progress.definition), definition);
-  if (is_incompatible || !rewritten.empty() || !CopyOrder::is_valid(progress, table.schema)) restart_copy(progress);
+  if (is_incompatible || !rewritten.empty() || !CopyOrder::is_valid(progress, table.schema)) restart_mirror_copy(progress);
   const std::string packed = databases::pack_definition(definition);
   if (std::exchange(progress.definition, packed) != packed) session_.emit(scan, table.name, DatabaseAction::Define, packed);
   if (progress.is_copying && !std::exchange(progress.has_sent_copy_begin, true)) session_.emit(scan, table.name, DatabaseAction::CopyBegin);
@@ -119,8 +119,11 @@ void ScanPolicy::check_columns(const TrackedTable& table, const Scan& scan, cons
     if (!equals_ignoring_case(current, name))
       session_.capture.warn_once((title + " was renamed, and is read from '").append(current).append("'"));
     const bool keeps_values = old != nullptr ? (old->id == now->id || now->id == 0) && is_widening(old->type, now->type) : !now->backfill;
-    if (has_history && !progress.keeps_rows && (!keeps_values || std::ranges::count(rewritten, current) > 0))
-      report_unlogged(title + " may have new values that are not in the binary log; the rows that were read keep their old values");
+    if (!has_history || progress.keeps_rows || (keeps_values && std::ranges::count(rewritten, current) == 0)) continue;
+    const std::string text = title + " may have new values that are not in the binary log";
+    if (scan.refuses_stale_rows) refuse_stale_rows(scan, text);
+    session_.edit(table.name).scans.at(scan.name).has_stale_rows = true;
+    report_unlogged(text + "; the rows that were read keep their old values");
   }
 }
 
@@ -172,7 +175,7 @@ void ScanPolicy::copy_mirror_again(TrackedTable& table) {
     for (const auto& [key, other] : session_.state.tables) {
       if (!other.scans.contains(name) || (&other != &table && !session_.ancestors(other).contains(table.name))) continue;
       TrackedTable& affected = session_.edit(other.name);
-      restart_copy(affected.scans[name]);
+      restart_mirror_copy(affected.scans[name]);
       if (affected.is_known) on_schema(affected);
     }
   }
@@ -240,7 +243,8 @@ bool ScanPolicy::has_shadow_copy(const TableName& name) const {
 void ScanPolicy::drop_unkept(const TableName& name, const Scan& scan, ScanProgress& progress) {
   if (scan.is_mirror) session_.emit(scan, name, DatabaseAction::Drop);
   else if (has_shadow_copy(name))
-    report_unlogged("table '" + name.text() + "' was dropped beside its copy, which is read without a snapshot when it takes the name");
+    report_unlogged("table '" + name.text() +
+                    "' was dropped while its shadow table exists, which is read without a snapshot when it takes the name");
   else if (scan.is_one_table() && progress.has_copied_rows)
     throw session_.capture.lost("table '" + name.text() + "' of " + session_.server.title(), PositionLoss::Gone, "it was dropped");
   else if (progress.has_rows()) report_deleted_rows(name, scan, progress, "was dropped");
@@ -291,10 +295,11 @@ void ScanPolicy::suspend(TrackedTable& table, ScanProgress progress) {
   const Scan& scan = session_.options.scans.front();
   ScanProgress& present = table.scans[scan.name];
   if (!present.definition.empty()) session_.emit(scan, table.name, DatabaseAction::Suspend);
-  const bool resumes = present.is_suspended() && !progress.is_suspended();
+  // A suspended table misses cascades, and so does a held one whose backlog the sink now discards.
+  const bool may_have_missed_cascades = !present.definition.empty() || (present.is_suspended() && !progress.is_suspended());
   present = std::move(progress);
   ++session_.version;
-  if (resumes) session_.suspect_descendants(table.name, databases::Suspicion::AnyRow);  // it missed cascades meanwhile
+  if (may_have_missed_cascades) session_.suspect_descendants(table.name, databases::Suspicion::AnyRow);
   if (table.is_known) on_schema(table);
   for (const auto& [key, other] : session_.state.tables) {
     if (other.is_known && std::ranges::count(other.schema.foreign_keys, table.name, &ForeignKey::parent) > 0) warn_of_limits(other, scan);

@@ -42,9 +42,24 @@ void SchemaTracker::start_scans(const std::vector<TableName>& tables) {
     KeepingPolicy(session_).on_restore(table);
   }
   for (const auto& [key, stored] : session_.state.tables) {
+    if (stored.is_known && !stored.schema.has_attributes) add_attributes(session_.edit(stored.name));
     if (stored.is_known) policy_.on_schema(session_.edit(stored.name));
   }
   resolve();
+}
+
+/// The server's schema may be ahead of the log, so this takes only what describes the same columns.
+void SchemaTracker::add_attributes(TrackedTable& table) try {
+  const std::optional<TableSchema> current = session_.server.current_schema(table.name);
+  if (!current || !std::ranges::equal(current->columns, table.schema.columns, {}, &Column::name, &Column::name)) return;
+  for (std::size_t index = 0; Column& column : table.schema.columns) {
+    column.is_generated = current->columns[index].is_generated;
+    column.is_auto_increment = current->columns[index++].is_auto_increment;
+  }
+  table.schema.ignores_foreign_keys = current->ignores_foreign_keys;
+  table.schema.unique_columns = current->unique_columns;
+  table.schema.has_attributes = true;
+} catch (const UnusableTable&) {  // NOLINT(bugprone-empty-catch): the log will show the change that has made it unusable
 }
 
 void SchemaTracker::start_scan(const Scan& scan, const std::vector<TableName>& tables) {
@@ -71,8 +86,8 @@ void SchemaTracker::start_scan(const Scan& scan, const std::vector<TableName>& t
 
 void SchemaTracker::discover(const TableName& name) {
   for (const Scan& scan : session_.options.scans) {
-    if (!session_.selects(scan, name) || invisible_.contains(name)) continue;
     if (const TrackedTable* found = session_.find(name); found != nullptr && found->scans.contains(scan.name)) continue;
+    if (invisible_.contains(name) || !session_.selects(scan, name)) continue;  // this examines all tables for the scan of parents
     TrackedTable& table = session_.edit(name);
     table.scans[scan.name].is_copying = !scan.skips_snapshot;
     ++session_.version;

@@ -38,6 +38,7 @@ class SchemaTracker {
   };
 
   bool is_watched(const std::string& database) const;
+  void add_attributes(TrackedTable& table);
   void start_scan(const Scan& scan, const std::vector<TableName>& tables);
   CatalogEntry read_entry(const TableName& name);
   void read_catalog();

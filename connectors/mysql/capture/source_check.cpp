@@ -5,6 +5,7 @@
 #include <mysqld_error.h>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/source_problems.hpp>
 
 namespace weir::mysql::cdc {
 namespace {
@@ -26,10 +27,9 @@ std::vector<std::string> privilege_problems(SourceServer& server) {
 }
 
 std::vector<std::string> table_problems(SourceServer& server, const Scan& scan) {
-  constexpr std::size_t kMostTables = 50;
   std::vector<std::string> problems;
   for (const TableName& name : server.tables(server.dialect().folded(scan.database.text()))) {
-    if (!databases::is_selected(scan.filter, {}, name.table) || problems.size() == kMostTables) continue;
+    if (!databases::is_selected(scan.filter, {}, name.table)) continue;
     try {
       server.current_schema(name);
       if (const auto denial = server.denial_of(name)) problems.push_back("table '" + name.text() + "' cannot be captured: " + *denial);
@@ -37,6 +37,7 @@ std::vector<std::string> table_problems(SourceServer& server, const Scan& scan) 
       problems.emplace_back(unusable.what());
     }
   }
+  databases::limit_table_problems(problems);
   if (!problems.empty())
     problems.back() += "; leave such tables out with EXCLUDING TABLE (in C++, .tables), or start without them by 'table-errors' = 'hold'";
   return problems;
@@ -51,11 +52,7 @@ void check_source(const Capture& capture, SourceServer& server) {
     if (mirror->table_errors != TableErrors::Hold)
       std::ranges::move(table_problems(server, capture.options.scans.front()), std::back_inserter(problems));
   }
-  if (problems.size() == 1) throw PermanentFailure(problems.front());
-  for (std::size_t index = 0; index < problems.size(); ++index) problems[index].insert(0, "(" + std::to_string(index + 1) + ") ");
-  if (!problems.empty())
-    throw PermanentFailure("the database cannot be captured for " + std::to_string(problems.size()) +
-                           " reasons: " + joined(problems, "; "));
+  if (!problems.empty()) throw PermanentFailure(databases::text_of_problems(std::move(problems)));
 }
 
 }  // namespace weir::mysql::cdc

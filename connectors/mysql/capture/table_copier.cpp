@@ -115,7 +115,8 @@ std::optional<ChunkWindow> TableCopier::read(const std::function<void()>& select
     const int attempts = copy_->has_consistent_reads ? kAttemptsWithoutLock : 1;
     const auto locking = copy_->failed_attempts < attempts ? ReadView::Locking::Avoid : ReadView::Locking::Use;
     if (!copy_->has_consistent_reads) return read_window(view_->select_unversioned(name, locking, select));
-    if (locking == ReadView::Locking::Use && gives_up_instead_of_locking()) return give_up_keeping("is changed by cascades without pause");
+    if (locking == ReadView::Locking::Use && gives_up_instead_of_locking())
+      return give_up_keeping("receives cascades too often for a snapshot without locks");
     if (locking == ReadView::Locking::Use && !copy_->shape->scan->may_lock_tables)
       throw Failure("the snapshot of table '" + name.text() +
                     "' waits for a pause in its writes, because 'debezium.snapshot.locking.mode' is 'none'");

@@ -66,6 +66,10 @@ struct ForeignKey {
   databases::ReferentialAction on_update = databases::ReferentialAction::None;
 
   bool cascades() const { return on_delete != databases::ReferentialAction::None || on_update != databases::ReferentialAction::None; }
+  /// Whether an action changes the referencing rows instead of deleting them.
+  bool updates_rows() const {
+    return on_delete == databases::ReferentialAction::SetNull || on_update != databases::ReferentialAction::None;
+  }
 };
 WEIR_LAZY_RECORD(ForeignKey, name, columns, parent, parent_columns, on_delete, on_update);
 
@@ -79,6 +83,7 @@ struct TableSchema {
   std::uint32_t last_column_id = 0;
   bool ignores_foreign_keys = false;        // its engine accepts them and does not create them
   std::vector<std::string> unique_columns;  // of an index that it has had; see TableDefinition::index
+  bool has_attributes = false;              // the last two fields, and the flags of Column; release 0.21 did not store them
 
   std::optional<std::uint32_t> find(std::string_view name) const;
   /// Also finds a column that had this name before it was renamed.
@@ -88,7 +93,7 @@ struct TableSchema {
   databases::TableDefinition definition(const TableName& name) const;
 };
 WEIR_LAZY_RECORD(TableSchema, columns, key, key_is_ascending, has_unique_index, collation, foreign_keys, last_column_id,
-                 ignores_foreign_keys, unique_columns);
+                 ignores_foreign_keys, unique_columns, has_attributes);
 
 inline std::string character_set_of(const std::string& collation) { return collation.substr(0, collation.find('_')); }
 

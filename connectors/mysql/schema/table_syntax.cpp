@@ -272,6 +272,7 @@ TableSchema created_schema(const TableName& name, TokenCursor in, const Statemen
   if (in.contains("system versioning")) throw UnknownSyntax("system versioning is not supported");
   if (in.contains("select|sequence =")) in.fail();
   TableSchema empty;
+  empty.has_attributes = true;
   empty.collation = CollationClauses::among(in).resolve(context.server, database_collation);
   empty.ignores_foreign_keys = ignores_foreign_keys(engine_among(in).value_or(context.server.default_engine));
   SchemaEditor editor(name, context, std::move(empty));

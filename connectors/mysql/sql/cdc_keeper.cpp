@@ -160,7 +160,10 @@ class CdcKeeper final : public cdc::RowKeeper {
     kept_.forget_if([&](const KeptHeader& header) {
       const auto table = state.tables.find(header.table);
       const bool is_read = table != state.tables.end() && table->second.scans.contains(header.scan);
-      return !header.removed && !(is_read && table->second.scans.at(header.scan).keeps_rows);
+      if (header.removed || (is_read && table->second.scans.at(header.scan).keeps_rows)) return false;
+      if (!is_read || !header.may_differ) return true;
+      kept_.find({header.scan, header.table})->retract(SIZE_MAX, [](std::string_view /*row*/) {});
+      return false;  // the results may still differ, so the header stays
     });
   }
 

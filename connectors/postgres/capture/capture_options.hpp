@@ -55,6 +55,8 @@ struct CapturedTable {
   /// If set, this stands for all tables whose schema and name it accepts, and `name` is only for messages. Called on any thread.
   std::function<bool(std::string_view schema, std::string_view name)> pattern = {};
   databases::RowKeeping keeping = databases::RowKeeping::Never;
+  /// Takes the place of CaptureOptions::unlogged. With Fail, a change that only may have been missed fails the job too.
+  std::optional<PostgresUnlogged> unlogged = {};
 };
 
 /// What the source may do to its publication.

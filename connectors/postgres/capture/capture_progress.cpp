@@ -49,7 +49,8 @@ struct StepApplier {
     table.last = step.transaction;
     if (step.action == PostgresAction::Truncate) table.truncated = true;
     if (step.action == PostgresAction::Truncate && !table.scan.empty()) table.has_stale_rows = !table.keeps_rows;
-    table.is_refilled = step.action != PostgresAction::Truncate;
+    if (step.action == PostgresAction::Truncate) table.inserted_rows = 0;
+    if (step.action == PostgresAction::Insert) ++table.inserted_rows;
     if (table.oldest_writer != 0) note_writer(step.transaction.xid);
   }
   void operator()(const CaptureStep::NewPartition& step) const {

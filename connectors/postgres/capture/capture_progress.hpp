@@ -60,17 +60,17 @@ struct CaptureProgress {
   Transaction last;  // that changed the table before `place`
   TableShape shape;
   bool truncated = false;           // the log has said so since `shape` was taken
+  std::uint64_t inserted_rows = 0;  // that the log has shown since the table was last truncated
   std::uint32_t oldest_writer = 0;  // the least xid in the table's log since a change of a partition that `shape` lacks; 0: no such change
   std::string scan;                 // as in CapturedTable
   bool appeared = false;            // it began to match a pattern after the job had started, so it is copied in every startup mode
   std::string definition;           // of a table in a whole database: the packed TableDefinition that was last emitted
-  std::vector<std::uint32_t> new_partitions;  // of such a table: those that the log has shown and `shape` lacks
+  std::vector<std::uint32_t> new_partitions;  // of a table in a whole database: those that the log has shown and `shape` lacks
   bool has_stale_rows = false;                // of a declared table: the results keep rows that the source has changed without logging them
   bool keeps_rows = false;                    // of a declared table: the task has a copy of the emitted rows (row_keeping.hpp)
-  bool is_doubted = false;                    // of such a table: the next check may find that its rows have to be read again
+  bool is_doubted = false;                    // of a kept table: the next check may find that its rows have to be read again
 
   // These too concern only whole databases.
-  bool is_refilled = false;    // the log has shown rows since the table was truncated
   bool is_empty = false;       // no row of the table has ever been emitted
   bool in_background = false;  // the other tables do not wait for its copy
   bool is_skipped = false;
@@ -83,7 +83,7 @@ struct CaptureProgress {
   bool is_suspended() const { return is_skipped || !fault.empty(); }
 };
 WEIR_LAZY_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer,
-                 scan, appeared, definition, new_partitions, has_stale_rows, keeps_rows, is_refilled, is_empty, in_background, is_skipped,
+                 scan, appeared, definition, new_partitions, has_stale_rows, keeps_rows, inserted_rows, is_empty, in_background, is_skipped,
                  fault, was_copied, is_doubted);
 
 /// In the order of the source's tables. Until the first step, those that the job no longer reads follow.

@@ -149,8 +149,9 @@ Captured CaptureSession::restart_or_report(std::size_t index, const std::string&
 }
 
 Captured CaptureSession::unlogged(std::size_t index, const std::string& what) const {
-  if (options_.unlogged == PostgresUnlogged::Fail)
-    lose(title_of(index), PositionLoss::Replaced, what, "to continue anyway, set .unlogged = PostgresUnlogged::Warn and resume");
+  const std::string setting = table(index).scan.empty() ? ".unlogged = PostgresUnlogged::Warn" : "'scan.unlogged-changes' = 'warn'";
+  if (table(index).unlogged.value_or(options_.unlogged) == PostgresUnlogged::Fail)
+    lose(title_of(index), PositionLoss::Replaced, what, "to continue anyway, set " + setting + " and resume");
   return {{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Unlogged, title_of(index) + ": " + what}}};
 }
 

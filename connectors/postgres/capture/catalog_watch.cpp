@@ -182,18 +182,28 @@ void CatalogWatch::require_new_tables_published(Connection& server) const {
   }
 }
 
-/// The log tells whether partitions have new files since their whole table was truncated, and whether a new partition has got its rows
+/// The log tells whether a table or its partitions have new files because it was truncated, and whether a new partition has got its rows
 /// after it was attached. So these are judged by a later check, when the log is read up to the moment at which they were first seen.
 std::optional<TableDrift> CatalogWatch::judge_drift(Connection& server, std::size_t index) {
   const CaptureProgress& progress = session_.progress()[index];
   const TableShape& now = shapes_[index];
-  if (progress.place.lsn < awaited_[index]) return std::nullopt;
-  const bool may_wait = std::exchange(awaited_[index], 0) == 0 && now.partitioned;
+  if (progress.place.lsn < awaited_[index].lsn) return std::nullopt;
+  const AwaitedLog awaited = std::exchange(awaited_[index], {});
+  // A change of a column explains a new file, and find_drift() judges it if the job reads that column.
+  const bool may_be_loaded =
+      may_become_unlogged(now) && now.wholly_readable &&
+      std::ranges::equal(progress.shape.columns, now.columns, {}, &ColumnShape::altered_by, &ColumnShape::altered_by);
+  const bool may_wait = awaited.lsn == 0 && (now.partitioned || may_be_loaded);
   if (!may_wait || !has_new_files(progress.shape, now)) {
-    TableDrift drift = find_drift(server, {session_.table(index).name, session_.columns(index), progress, now});
+    const std::string& name = session_.table(index).name;
+    TableDrift drift = find_drift(server, {name, session_.columns(index), progress, now});
+    TableShape awaited_shape = now;
+    awaited_shape.horizon = awaited.horizon;
+    if (awaited.lsn != 0 && may_be_loaded && may_have_unlogged_load(server, {name, session_.columns(index), progress, awaited_shape}))
+      drift.possible.emplace_back("it was rewritten, and may have been loaded while it was unlogged");
     if (!may_wait || !drift.has_attached_rows) return drift;
   }
-  awaited_[index] = now.seen_at;
+  awaited_[index] = {now.seen_at, now.horizon};
   return std::nullopt;
 }
 
@@ -211,7 +221,7 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   const std::vector<std::string> known = lasting_losses(progress.shape.number == 0 ? now : progress.shape, publication);
   for (const std::string& loss : lasting_losses(now, publication)) {
     const bool is_new = progress.begun() && std::ranges::count(known, loss) == 0;
-    if (is_new && session_.options().unlogged == PostgresUnlogged::Fail) session_.unlogged(index, loss);
+    if (is_new) session_.unlogged(index, loss);  // which fails the job if the policy says so
     report(Notice::Kind::Unlogged, about + loss);
   }
   for (const std::string& fault : identity_faults(session_.table(index), now))
@@ -254,6 +264,8 @@ std::vector<Captured> CatalogWatch::compare(Connection& server, std::size_t inde
       return found;
     }
     if (!drift->certain.empty()) found.push_back(session_.unlogged(index, joined(drift->certain, "; ")));
+    if (!drift->possible.empty() && session_.table(index).unlogged == PostgresUnlogged::Fail)
+      session_.unlogged(index, joined(drift->possible, "; "));
     for (const std::string& doubt : drift->possible)
       found.push_back({{index, Notice{Notice::Kind::Unlogged, session_.title_of(index) + ": " + doubt}}});
   }
@@ -294,7 +306,7 @@ bool CatalogWatch::have_same_names(Connection& server) const {
 bool CatalogWatch::can_settle_doubt() const {
   for (std::size_t index = 0; index < awaited_.size(); ++index) {
     const CaptureProgress& progress = session_.progress()[index];
-    if (progress.is_doubted && progress.place.lsn >= awaited_[index]) return true;
+    if (progress.is_doubted && progress.place.lsn >= awaited_[index].lsn) return true;
   }
   return false;
 }

@@ -43,10 +43,16 @@ class CatalogWatch {
   std::optional<TableDrift> judge_drift(Connection& server, std::size_t index);
   std::vector<Captured> standing_notices(std::size_t index);
 
+  /// The moment at which a table was seen with a drift that the log may explain.
+  struct AwaitedLog {
+    Lsn lsn = 0;  // 0 if nothing is in question
+    std::uint32_t horizon = 0;
+  };
+
   CaptureSession& session_;
   std::vector<TableShape> shapes_;
-  std::vector<Lsn> awaited_;        // by table: the log before this may explain its drift; 0: nothing is in question
-  std::set<std::string> reported_;  // the persistent problems that were reported
+  std::vector<AwaitedLog> awaited_;  // by table
+  std::set<std::string> reported_;   // the persistent problems that were reported
 };
 
 }  // namespace weir::postgres

@@ -77,7 +77,7 @@ LogMessage read_change(Cursor& in, MessageKind kind) {
 
 LogMessage read_columns(Cursor& in) {
   LogMessage message{.kind = MessageKind::Columns, .tables = {in.table()}};
-  in.name();
+  message.schema = in.name();
   message.name = in.name();
   message.full_identity = in.tag() == 'f';
   for (auto columns = in.number(2); columns > 0; --columns) {

@@ -39,6 +39,7 @@ struct LogMessage {
   std::vector<std::uint32_t> tables = {};
 
   // Of Columns.
+  std::string schema = {};
   std::string name = {};
   bool full_identity = false;
   std::vector<LoggedColumn> columns = {};

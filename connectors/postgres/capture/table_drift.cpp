@@ -14,6 +14,14 @@ std::string xid_text(std::uint32_t xid) { return "'" + std::to_string(xid) + "':
 /// The condition for a row of an older transaction. The age of a very old one is negative, and a cast to oid makes it unsigned.
 std::string written_before(std::uint32_t xid) { return "age(xmin)::oid > age(" + xid_text(xid) + ")::oid"; }
 
+/// Without a rewrite, a value keeps its bytes, but may get another text, as a timestamp does with a zone. Kept rows are found by their texts.
+bool may_have_other_texts(const ColumnShape& was, const ColumnShape& now) {
+  constexpr std::uint64_t kText = 25;
+  constexpr std::uint64_t kVarchar = 1043;
+  const auto type_of = [&](const ColumnShape& column) { return column.logged_type >> 32U == kVarchar ? kText : column.logged_type >> 32U; };
+  return type_of(was) != type_of(now);
+}
+
 class DriftFinder {
  public:
   DriftFinder(Connection& server, const ComparedTable& table)
@@ -31,10 +39,11 @@ class DriftFinder {
     return std::move(drift_);
   }
 
-  /// SET LOGGED writes all rows again, whereas VACUUM FULL keeps their transactions.
+  /// SET LOGGED writes all rows again, whereas VACUUM FULL keeps their transactions. After a TRUNCATE, all rows are new, but they can be
+  /// no more than the log has inserted.
   bool has_unlogged_load() {
     const LeafShape& leaf = now_.leaves.at(0);
-    if (table_.before.truncated) return !table_.before.is_refilled && has_row(leaf, written_before(now_.horizon));
+    if (table_.before.truncated) return has_row(leaf, written_before(now_.horizon), table_.before.inserted_rows);
     return !has_row(leaf, written_before(before_.horizon));
   }
 
@@ -54,6 +63,8 @@ class DriftFinder {
         drift_.possible.push_back(what +
                                   ", and the table was rewritten; if that changed values, as USING may, the job keeps the old ones " +
                                   "until their rows change: then empty what it has written and start over");
+      } else if (was != nullptr && table_.before.keeps_rows && may_have_other_texts(*was, column)) {
+        drift_.possible.push_back("the type of '" + name + "' has changed from " + was->type + " to " + column.type);
       } else if (was != nullptr) {
         compare_labels(*was, column);
       }
@@ -135,11 +146,11 @@ class DriftFinder {
   }
 
   /// Asks through the table, since the user may have no rights on its partitions. The bounds keep the server from reading the others.
-  bool has_row(const LeafShape& leaf, const std::string& condition) {
+  bool has_row(const LeafShape& leaf, const std::string& condition, std::uint64_t skipped = 0) {
     const std::string number = std::to_string(leaf.number) + "::oid";
     const std::string bounds = server_.value("SELECT pg_get_partition_constraintdef(" + number + ")").value_or("true");
     return server_.exists("SELECT FROM " + now_.in_query(table_.name) + " WHERE " + bounds + " AND tableoid = " + number + " AND (" +
-                          condition + ") LIMIT 1");
+                          condition + ") LIMIT 1 OFFSET " + std::to_string(skipped));
   }
 
   /// "partition 'low' was", "partitions 'a', 'b' were"
@@ -167,8 +178,10 @@ bool has_new_files(const TableShape& before, const TableShape& now) {
   });
 }
 
+bool may_become_unlogged(const TableShape& table) { return !table.partitioned && !table.publication.lists_table; }
+
 bool may_have_unlogged_load(Connection& server, const ComparedTable& table) {
-  return !table.now.partitioned && has_new_files(table.before.shape, table.now) && DriftFinder(server, table).has_unlogged_load();
+  return may_become_unlogged(table.now) && has_new_files(table.before.shape, table.now) && DriftFinder(server, table).has_unlogged_load();
 }
 
 TableDrift find_drift(Connection& server, const ComparedTable& table) { return DriftFinder(server, table).find(); }

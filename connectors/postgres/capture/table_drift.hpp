@@ -24,7 +24,9 @@ struct TableDrift {
 
 bool has_new_files(const TableShape& before, const TableShape& now);
 
-/// Whether a table without partitions has a new file whose rows the log may lack, as after SET UNLOGGED and SET LOGGED.
+bool may_become_unlogged(const TableShape& table);
+/// Whether such a table has a new file whose rows the log may lack, as after SET UNLOGGED and SET LOGGED. The log must have been read up to
+/// the horizon of the present shape.
 bool may_have_unlogged_load(Connection& server, const ComparedTable& table);
 
 /// Reads the rows of partitions that have come or got new files, until one gives the answer.

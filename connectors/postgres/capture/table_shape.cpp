@@ -91,8 +91,9 @@ std::string publication_query(const std::string& number, const std::string& publ
   return "SELECT 'publication', concat_ws(' ', p.oid, p.xmin, (SELECT oid FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = " +
          number +
          ")), concat_ws(', ', CASE WHEN NOT pubinsert THEN 'inserts' END, CASE WHEN NOT pubupdate THEN 'updates' END, "
-         "CASE WHEN NOT pubdelete THEN 'deletes' END), pubtruncate, t ->> 'rowfilter' FROM (SELECT " +
-         published + " AS t) published JOIN pg_publication p ON p.pubname = t ->> 'pubname'";
+         "CASE WHEN NOT pubdelete THEN 'deletes' END), pubtruncate, t ->> 'rowfilter', EXISTS (SELECT FROM pg_publication_rel WHERE "
+         "prpubid = p.oid AND prrelid = " +
+         number + ") FROM (SELECT " + published + " AS t) published JOIN pg_publication p ON p.pubname = t ->> 'pubname'";
 }
 
 /// Takes the columns of a row from left to right.
@@ -169,7 +170,7 @@ TableShape read_table_shape(Connection& server, std::uint32_t table, const Publi
       shape.leaves.push_back({row.number(), row.text(), row.number(), row.number(), row.number(), row.number(), row.identity(), row.flag(),
                               row.flag(), row.number(), row.text(), row.text()});
     } else {
-      shape.publication = {row.text(), row.text(), row.flag(), row.text()};
+      shape.publication = {row.text(), row.text(), row.flag(), row.text(), row.flag()};
     }
   }
   return shape;

@@ -62,8 +62,9 @@ struct PublicationShape {
   std::string left_out;  // "updates, deletes"
   bool truncates = true;
   std::string row_filter;
+  bool lists_table = false;  // by name, so that the table cannot become unlogged
 };
-WEIR_LAZY_RECORD(PublicationShape, version, left_out, truncates, row_filter);
+WEIR_LAZY_RECORD(PublicationShape, version, left_out, truncates, row_filter, lists_table);
 
 struct TableShape {
   std::uint32_t number = 0;  // 0: the table was never looked at

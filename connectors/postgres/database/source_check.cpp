@@ -4,6 +4,7 @@
 #include <array>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/source_problems.hpp>
 #include <weir/postgres/replication_slot.hpp>
 
 namespace weir::postgres {
@@ -61,22 +62,15 @@ std::vector<std::string> privilege_problems(Connection& server, const CaptureOpt
 }  // namespace
 
 void check_source_database(CaptureSession& session, DatabasePublication& publication, TableErrors table_errors) {
-  constexpr std::size_t kMostTables = 50;
   const std::unique_ptr<Connection> server = session.connect(Connection::Mode::Queries);
   std::vector<std::string> problems = setting_problems(*server, session.options());
   std::ranges::move(privilege_problems(*server, session.options()), std::back_inserter(problems));
   std::vector<std::string> tables =
       table_errors == TableErrors::Hold ? std::vector<std::string>() : fault_texts(publication.inspect(*server));
-  if (const std::size_t count = tables.size(); count > kMostTables) {
-    tables.resize(kMostTables);
-    tables.push_back("so it is with " + std::to_string(count - kMostTables) + " more tables");
-  }
+  databases::limit_table_problems(tables);
   if (!tables.empty()) tables.back() += std::string(kExclusionAdvice) + ", or start without it by 'table-errors' = 'hold'";
   std::ranges::move(tables, std::back_inserter(problems));
-  if (problems.size() == 1) session.refuse(problems.front());
-  for (std::size_t index = 0; index < problems.size(); ++index) problems[index].insert(0, "(" + std::to_string(index + 1) + ") ");
-  if (!problems.empty())
-    session.refuse("the database cannot be mirrored for " + std::to_string(problems.size()) + " reasons: " + joined(problems, "; "));
+  if (!problems.empty()) session.refuse(databases::text_of_problems(std::move(problems)));
 }
 
 }  // namespace weir::postgres

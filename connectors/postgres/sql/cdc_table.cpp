@@ -54,6 +54,8 @@ postgres::CapturedTable captured_table_of(const TableSpec& table) {
                                    .needs_all_columns = false,
                                    .scan = table.name};
   if (captured.start == PostgresStart::Snapshot) captured.keeping = row_keeping_of(options);
+  if (options.is("scan.unlogged-changes", "warn")) captured.unlogged = PostgresUnlogged::Warn;
+  if (options.is("scan.unlogged-changes", "fail")) captured.unlogged = PostgresUnlogged::Fail;
   if (!is_name_pattern(options.required("schema-name") + options.required("table-name"))) return captured;
   // The copies of the function own both.
   captured.pattern = [schemas = std::make_shared<CdcName>(options, "schema-name"),

@@ -9,6 +9,7 @@ from effort import effort, long_only
 from harness import printed_by
 from mysql_server import MySql
 from nodes import free_addresses
+from run import SECONDS
 from servers import PASSWORD, Database, ScriptTest
 
 CASCADE = "ON DELETE CASCADE ON UPDATE CASCADE"
@@ -177,6 +178,28 @@ class InMySql(UnloggedTest):
         ]
         self.run_randomly(changes + [fill] * 8, effort(12, 150))
 
+    @long_only
+    def test_rows_are_found_after_a_wider_type_has_changed_their_texts(self):
+        self.server.run("""CREATE TABLE t (id INT, at DATETIME, n INT, PRIMARY KEY (id, at)); CREATE TABLE u (n INT, d DECIMAL(5, 2));
+            INSERT INTO t VALUES (1, '2024-01-01', 1), (2, '2024-01-01', 2); INSERT INTO u VALUES (1, 1.5), (2, 2.5)""")
+        self.start_job({"t": ("id INT, n INT", "t", ["t"]), "u": ("n INT", "u", ["u"])})
+        self.expect_equal()
+        self.expect_equal("""ALTER TABLE t MODIFY at DATETIME(6); ALTER TABLE u MODIFY d DECIMAL(9, 4), MODIFY n DECIMAL(12, 0);
+            DELETE FROM t WHERE id = 1; UPDATE t SET n = 5; DELETE FROM u WHERE n = 1""")
+
+    @long_only
+    def test_a_replaced_column_of_a_table_without_a_copy_fails_the_job_or_shows_in_its_health(self):
+        self.server.run("CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 1)")
+        self.capture_options = lambda table: self.server.capture_options(table) + ", 'scan.unlogged-changes' = 'fail'"
+        self.start_job({"t": ("id INT, n INT", "t", ["t"])})
+        self.expect_equal()
+        self.server.run("ALTER TABLE t DROP n, ADD n INT DEFAULT 5")
+        self.assertNotEqual(self.job.wait(SECONDS), 0)
+        self.assertIn("may have new values", printed_by(self.job))
+        self.script = self.script.replace("'fail'", "'warn'")
+        self.restart()
+        self.expect_health(differs=True)
+
     def test_cascades_and_kills_during_the_snapshot(self):
         self.server.run(f"""CREATE TABLE a (id INT PRIMARY KEY); INSERT INTO a VALUES (0);
             CREATE TABLE b (id INT PRIMARY KEY, a INT, FOREIGN KEY (a) REFERENCES a (id) {CASCADE});
@@ -305,6 +328,41 @@ class InPostgres(UnloggedTest):
         self.server.run("BEGIN; UPDATE rest SET n = 9; ALTER TABLE stock RENAME n TO o; ALTER TABLE stock RENAME m TO n; COMMIT")
         self.wait_for(self.job, lambda: self.server.run("SELECT n FROM seen ORDER BY line") == ["9", "4"], "the swap of columns")
         self.assertEqual(self.server.run("SELECT DISTINCT n FROM totals"), ["13"])
+
+    @long_only
+    def test_an_unlogged_load_and_a_type_that_changes_without_a_rewrite_are_followed(self):
+        self.server.run(f"""CREATE TABLE t (id int, at timestamp); ALTER TABLE t {self.FULL}; CREATE PUBLICATION everything FOR ALL TABLES;
+            INSERT INTO t VALUES (1, NULL), (2, NULL)""")
+        options = self.capture_options("t") + ", 'debezium.publication.name' = 'everything'"
+        self.capture_options = lambda _: options
+        self.declare({"t": ("id INT", "t", ["t"])})
+        self.script = self.script.replace("(id INT)", "(id INT, `at` TIMESTAMP(3))").replace(
+            "FROM t)", "FROM t WHERE `at` IS NULL OR YEAR(`at`) > 0)"
+        )
+        self.restart()
+        self.expect_equal("UPDATE t SET at = '2024-01-01'")
+        load = "ALTER TABLE t SET UNLOGGED; INSERT INTO t VALUES (3, '2024-01-01'), (4, '2024-01-01'); ALTER TABLE t SET LOGGED"
+        self.expect_equal(f"BEGIN; {load}; COMMIT")
+        self.expect_equal(f"BEGIN; TRUNCATE t; {load}; INSERT INTO t VALUES (5, '2024-01-01'); COMMIT")
+        self.expect_equal("TRUNCATE t; INSERT INTO t VALUES (6, '2024-01-01'), (7, '2024-01-01')")
+        self.assertEqual(printed_by(self.job).count("is retracted and read again"), 2)
+        self.server.run("SET timezone = 'UTC'; ALTER TABLE t ALTER at TYPE timestamptz")
+        self.expect_equal("DELETE FROM t WHERE id = 6")
+
+    @long_only
+    def test_a_dropped_partition_of_a_table_without_a_copy_fails_the_job_or_shows_in_its_health(self):
+        self.server.run(f"""CREATE TABLE t (n int) PARTITION BY LIST (n); ALTER TABLE t {self.FULL};
+            CREATE TABLE p PARTITION OF t DEFAULT; ALTER TABLE p {self.FULL}; INSERT INTO t VALUES (1)""")
+        options = self.capture_options("t") + ", 'scan.unlogged-changes' = 'fail'"
+        self.capture_options = lambda _: options
+        self.start_job({"t": ("n INT", "t", ["t"])})
+        self.expect_equal()
+        self.server.run("DROP TABLE p")
+        self.assertNotEqual(self.job.wait(SECONDS), 0)
+        self.assertIn("set 'scan.unlogged-changes' = 'warn' and resume", printed_by(self.job))
+        self.script = self.script.replace("'fail'", "'warn'")
+        self.restart()
+        self.expect_health(differs=True)
 
     def test_an_edit_that_reads_fewer_columns_keeps_the_copy_and_one_that_reads_more_does_not(self):
         self.server.run(f"CREATE TABLE t (id int PRIMARY KEY, a int, b int); ALTER TABLE t {self.FULL}; INSERT INTO t VALUES (1, 2, 3)")
