@@ -249,6 +249,7 @@ void StagedSink::open(OperatorContext& context) {
                            PublishingBacklog(context.metrics()),
                            &context.task_services(),
                            whole});
+  if (options_.take_refusal) opened_->refused.flush(options_.take_refusal);
   context.wake_at(context.now() + kLookEvery);
 }
 
@@ -262,9 +263,31 @@ void StagedSink::add(const void* record, EventTime time) {
 std::optional<RefusedRow> StagedSink::try_add(const void* record, EventTime time) {
   const std::size_t before = rows_.size();
   std::optional<RefusedRow> refused = stage(record, time);
-  if (refused) rows_.resize(before);
-  if (rows_.size() >= std::min(kPieceBytes, options_.parcel_bytes)) cut_piece();
+  if (refused || (divert_ && rows_.size() > before && divert_(std::string_view(rows_).substr(before)))) rows_.resize(before);
+  cut_full_piece();
   return refused;
+}
+
+void StagedSink::add_encoded(std::string_view row) {
+  rows_ += row;
+  cut_full_piece();
+}
+
+void StagedSink::cut_full_piece() {
+  if (rows_.size() >= std::min(kPieceBytes, options_.parcel_bytes)) cut_piece();
+}
+
+std::uint64_t StagedSink::position() {
+  cut_piece();
+  return opened_->last.number + pieces_.size();
+}
+
+/// The outbox replaces a piece by its refusals in one step, so the pieces are examined first.
+bool StagedSink::is_settled(std::uint64_t position) const {
+  const std::vector<SharedRows> staged = opened_->outbox.unpublished();
+  const LanePlace& last = opened_->last;
+  const bool is_published = staged.empty() ? last.number >= position : staged[0]->place.lane == last.lane && staged[0]->after() >= position;
+  return is_published && !opened_->outbox.status().has_refused && opened_->refused.collected().empty();
 }
 
 /// Appends the record to the rows, or some of it if it is refused.
@@ -367,7 +390,7 @@ void StagedSink::before_snapshot(CheckpointId checkpoint) {
   if (opened_->task->is_savepoint()) opened_->outbox.keep_refusals();
   Outbox::Snapshot held = opened_->outbox.snapshot(checkpoint);
   for (RefusedRow& row : held.refused) opened_->refused.add(std::move(row));
-  if (stopping_) warn_of_held_rows(context_->name(), opened_->refused.collected());
+  if (stopping_ && !options_.take_refusal) warn_of_held_rows(context_->name(), opened_->refused.collected());
   if (stopping_ && held.held_pieces > 0)
     warn(context_->name(), "the job stops inside an initial snapshot or a source transaction; its rows are published when it is resumed");
   opened_->published = std::move(held.published);
@@ -389,7 +412,7 @@ void StagedSink::on_complete(CheckpointId checkpoint) {
 
 void StagedSink::hear_refusals() {
   std::vector<RefusedRow> rows = opened_->outbox.take_refused();
-  if (stopping_ && options_.errors.rows == BadRows::Collect) warn_of_held_rows(context_->name(), rows);
+  if (stopping_ && options_.errors.rows == BadRows::Collect && !options_.take_refusal) warn_of_held_rows(context_->name(), rows);
   for (RefusedRow& row : rows) opened_->refused.add(std::move(row));
 }
 

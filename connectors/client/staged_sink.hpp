@@ -57,7 +57,8 @@ struct StagingOptions {
   Publishing publishing = Publishing::AfterCheckpoint;
   CheckTarget check_start = {};
   SinkCommits commits = SinkCommits::Prompt;  // Batched for a target in which frequent commits leave small files
-  /// With BadRows::Collect, it takes the place of the stream. It is called on the task's thread, and may add records.
+  /// With BadRows::Collect, it takes the place of the stream. It is called on the task's thread, and may add records. It gets the
+  /// refusals of a restored checkpoint before any further rows are published.
   std::function<void(const RefusedRow&)> take_refusal = {};
 };
 
@@ -74,6 +75,14 @@ class StagedSink {
   void add(const void* record, EventTime time = EventTime::min());
   /// Returns why the record is refused, whatever StagingOptions::errors says.
   std::optional<RefusedRow> try_add(const void* record, EventTime time = EventTime::min());
+  /// `take` sees each encoded row that is not refused. If it returns true, the row is not staged.
+  void divert(std::function<bool(std::string_view row)> take) { divert_ = std::move(take); }
+  /// Stages a row that was diverted, or that the server has refused.
+  void add_encoded(std::string_view row);
+  /// The end of the rows that are staged now, including the restored ones.
+  std::uint64_t position();
+  /// Whether all rows up to a position are published, or have been passed to StagingOptions::take_refusal.
+  bool is_settled(std::uint64_t position) const;
   void end_batch();
   bool accepts() const;
   void on_processing_time(ProcessingTime now);
@@ -86,6 +95,7 @@ class StagedSink {
   struct Opened;
 
   std::optional<RefusedRow> stage(const void* record, EventTime time);
+  void cut_full_piece();
   void hear_refusals();
   void ask_for_checkpoint();
   void cut_piece();
@@ -93,6 +103,7 @@ class StagedSink {
   void hand_over(CheckpointId checkpoint);
 
   StagingOptions options_;
+  std::function<bool(std::string_view row)> divert_;
   OperatorContext* context_ = nullptr;
   std::unique_ptr<Opened> opened_;
   std::string rows_;                 // of the piece that is being filled

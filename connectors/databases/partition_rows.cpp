@@ -17,7 +17,9 @@ std::string PartitionRows::packed() const {
 }
 
 PartitionRows PartitionRows::unpacked(std::string_view packed) {
-  PartitionRows rows{parse_whole<std::uint32_t>(take_value(packed).text).value_or(0)};
+  const std::optional<std::uint32_t> column = parse_whole<std::uint32_t>(take_value(packed).text);
+  if (!column) throw PermanentFailure("the bounds of a dropped partition are corrupt");
+  PartitionRows rows{*column};
   for (std::optional<std::string>* limit : {&rows.lower, &rows.upper}) {
     if (const PackedValue value = take_value(packed); value.is_present()) *limit = value.text;
   }

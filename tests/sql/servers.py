@@ -4,6 +4,8 @@ import json
 import os
 import shutil
 import signal
+import socket
+import struct
 import subprocess
 import tempfile
 import time
@@ -128,6 +130,19 @@ class Broker(Server):
             deadline = time.monotonic() + SECONDS
             while self.kcat("-L", "-t", topic, "-X", "allow.auto.create.topics=true").count(b"leader 1") < 3:
                 assert time.monotonic() < deadline, f"the topic {topic} did not come"
+
+    def configure(self, topic, setting):
+        """Sends the request AlterConfigs, which replaces all settings of the topic."""
+
+        def text(value):
+            return struct.pack(">h", len(value)) + value.encode()
+
+        name, value = setting.split("=")
+        request = struct.pack(">hhi", 33, 1, 1) + text("test") + struct.pack(">ib", 1, 2) + text(topic)
+        request += struct.pack(">i", 1) + text(name) + text(value) + b"\0"
+        with socket.create_connection(("127.0.0.1", int(self.address.split(":")[1])), SECONDS) as connection:
+            connection.sendall(struct.pack(">i", len(request)) + request)
+            assert connection.recv(18, socket.MSG_WAITALL)[16:] == b"\0\0", "the broker refuses the setting"
 
     def send(self, topic, messages, *words, partition=0):
         """A message is a text, a dict, or a pair of such with its key first; None or an empty text is no key or no value."""

@@ -13,8 +13,12 @@
 namespace weir::databases {
 namespace {
 
+std::ptrdiff_t count_uncompared(const api::VerificationInfo& info) {
+  return std::ranges::count_if(info.findings, [](const auto& table) { return table.problem.has_value(); });
+}
+
 std::string verification_summary(const api::VerificationInfo& info, std::uint64_t differing, std::uint64_t repaired) {
-  const auto skipped = std::ranges::count_if(info.findings, [](const auto& table) { return table.problem.has_value(); });
+  const std::ptrdiff_t skipped = count_uncompared(info);
   return "verification: " + std::to_string(differing) + " of " + std::to_string(info.compared_rows) + " rows differ" +
          (info.repair ? ", and " + std::to_string(repaired) + " are repaired" : "") +
          (skipped > 0 ? "; tables that were not compared completely: " + std::to_string(skipped) : "");
@@ -143,6 +147,7 @@ void MirrorControl::tend(ProcessingTime now) {
     const api::VerificationInfo& info = verified_.front();
     const std::uint64_t left = sum_of(info, &api::VerifiedTableInfo::differing_rows) - sum_of(info, &api::VerifiedTableInfo::repaired_rows);
     drift::show(context_.metrics(), drift::kDifferingRows, static_cast<double>(left));
+    drift::show(context_.metrics(), "verify_uncompared_tables", static_cast<double>(count_uncompared(info)));
     drift::show(context_.metrics(), "verify_end_time_seconds", static_cast<double>(info.ended_ms.value_or(0)) / 1000);
   }
   if (!verifier_->is_busy()) start_due_verifications(now);
@@ -171,6 +176,12 @@ void MirrorControl::start_due_verifications(ProcessingTime now) {
   }
   if (now < next_sweep_) return;
   Verifier::Request sweep{.suspicions = mailbox_->take_suspicions(), .repairs = true, .rows_per_s = options_.verified_rows_per_s};
+  if (sweep.suspicions.empty()) return;
+  std::set<std::string> read;  // any other table is gone, or will be copied before it follows again
+  for (const api::MirrorTableInfo& table : source_.tables()) {
+    if (table.state != api::table_state::kSkipped && table.state != api::table_state::kHeld) read.insert(table.name);
+  }
+  std::erase_if(sweep.suspicions, [&](const auto& suspicion) { return !read.empty() && !read.contains(suspicion.first); });
   if (sweep.suspicions.empty()) return;
   sweep.tables = map_keys(sweep.suspicions);
   sweep_began_ = now;

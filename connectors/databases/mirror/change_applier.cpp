@@ -44,17 +44,22 @@ void ChangeApplier::write(SchemaVersion table, const auto& step) try {
 }
 
 void ChangeApplier::apply(SchemaVersion table, const RowChange& change) {
-  write(table, [&] { add(table, change); });
+  write(table, [&] {
+    OpenTable& opened = open(table);
+    if (!opened.is_dropped) opened.statements.add(change);
+    add_cascades(opened, change);
+  });
 }
 
-void ChangeApplier::add(SchemaVersion table, const RowChange& change) {
-  auto& [statements, is_dropped, references] = open(table);
-  if (!is_dropped) statements.add(change);
-  if (!references.empty() && !change.before.empty() && !change.skips_cascades) {
-    const Literals before = statements.literals_of(change.before);
-    const Literals after = change.after.empty() ? Literals() : statements.literals_of(change.after);
-    for (const Reference& reference : references) cascade(reference, before, change.after.empty() ? nullptr : &after);
-  }
+void ChangeApplier::apply_cascades(SchemaVersion table, const RowChange& change) {
+  write(table, [&] { add_cascades(open(table), change); });
+}
+
+void ChangeApplier::add_cascades(OpenTable& table, const RowChange& change) {
+  if (table.references.empty() || change.before.empty() || change.skips_cascades) return;
+  const Literals before = table.statements.literals_of(change.before);
+  const Literals after = change.after.empty() ? Literals() : table.statements.literals_of(change.after);
+  for (const Reference& reference : table.references) cascade(reference, before, change.after.empty() ? nullptr : &after);
 }
 
 void ChangeApplier::apply(const SchemaEvent& event) {

@@ -16,6 +16,8 @@ class ChangeApplier {
   ChangeApplier(const MirrorTarget& target, Sending sending);
 
   void apply(SchemaVersion table, const RowChange& change);
+  /// Repeats only the cascades of the change.
+  void apply_cascades(SchemaVersion table, const RowChange& change);
   /// Changes the catalog in memory. All earlier rows must be flushed.
   void apply(const SchemaEvent& event);
   /// Sends all remaining statements.
@@ -36,7 +38,7 @@ class ChangeApplier {
     std::vector<Reference> references = {};  // to this table
   };
 
-  void add(SchemaVersion table, const RowChange& change);
+  void add_cascades(OpenTable& table, const RowChange& change);
   /// Runs a step that adds statements for the table, and sends them if it is time to.
   void write(SchemaVersion table, const auto& step);
   OpenTable& open(SchemaVersion source);

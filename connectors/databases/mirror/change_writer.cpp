@@ -21,7 +21,9 @@ void ChangeWriter::flush() {
 }
 
 void ChangeWriter::write(std::span<const Row> rows) {
-  const std::optional<Rejection> rejection = try_to_write(rows);
+  const std::optional<Rejection> rejection = try_to_write([&] {
+    for (const auto& [table, change] : rows) applier_.apply(table, change);
+  });
   if (rejection && rows.size() == 1) return reject(rows.front(), *rejection);
   if (rejection) {
     write(rows.first(rows.size() / 2));
@@ -38,10 +40,10 @@ void ChangeWriter::write(std::span<const Row> rows) {
   letters_.flush();
 }
 
-std::optional<Rejection> ChangeWriter::try_to_write(std::span<const Row> rows) {
+std::optional<Rejection> ChangeWriter::try_to_write(const std::function<void()>& apply) {
   target_.database.run("SAVEPOINT weir_rows");
   try {
-    for (const auto& [table, change] : rows) applier_.apply(table, change);
+    apply();
     applier_.flush();
   } catch (const Rejection& rejection) {
     applier_.discard();
@@ -53,12 +55,15 @@ std::optional<Rejection> ChangeWriter::try_to_write(std::span<const Row> rows) {
 }
 
 /// A rejected update leaves the old row, unless that has another key or no key. The two halves of such an update are tried separately.
+/// Its cascades take effect in any case, unless they are the fault; the change then becomes a letter as a whole.
 void ChangeWriter::reject(const Row& row, const Rejection& rejection) {
   if (rejection.subject == Rejection::Of::Table) throw TableFault(row.table, rejection.what());
   if (target_.policy.invalid_values == InvalidValues::Fail) throw PermanentFailure(rejection.what());
   const SourceTable& source = source_of(row.table);
   const RowChange& change = row.change;
-  if (!change.before.empty() && !change.after.empty()) {
+  const bool may_cascade = !change.before.empty() && !change.skips_cascades && source.definition.product != Product::Postgres;
+  const bool has_failed_cascade = may_cascade && try_to_write([&] { applier_.apply_cascades(row.table, change); });
+  if (!change.before.empty() && !change.after.empty() && !has_failed_cascade) {
     const std::vector<PackedValue> before = unpack(change.before);
     const std::vector<PackedValue> after = unpack(change.after);
     const auto has_changed = [&](std::uint32_t column) { return before.at(column) != after.at(column); };

@@ -32,7 +32,7 @@ class ChangeWriter {
   };
 
   void write(std::span<const Row> rows);
-  std::optional<Rejection> try_to_write(std::span<const Row> rows);
+  std::optional<Rejection> try_to_write(const std::function<void()>& apply);
   void reject(const Row& row, const Rejection& rejection);
   const SourceTable& source_of(SchemaVersion table);
 

@@ -66,6 +66,7 @@ void HoldPlan::add_stored_links() {
   }
   for (const auto& [id, hold] : stored_) {
     for (const std::string& name : hold.names) links_.add_name(id, hold.database, name);
+    for (const std::string& parent : hold.parents) links_.add_parent(id, hold.database, parent);
   }
 }
 
@@ -80,6 +81,7 @@ void HoldPlan::follow_links() {
     pending.pop_back();
     TableHold& hold = holds_.at(table);
     hold.names.merge(links_.names_of(table));
+    hold.parents.merge(links_.parents_of(table));
     for (const SchemaVersion other : links_.neighbors_of(table)) {
       if (is_held(other) || is_discarded(other)) continue;
       set_hold(other, TableHold::Cause::Link, reason_of_link(hold.name));

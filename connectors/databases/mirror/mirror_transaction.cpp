@@ -23,7 +23,7 @@ bool MirrorTransaction::run(const ReadParcels& read) {
       return true;
     }
   } catch (const TableFault& fault) {
-    // A second fault of a table that is held, as in the backlog, is not one of that table.
+    // A held table is not written, so a second fault comes from the table of the backlog.
     if (knowledge_.faults.contains(fault.table) && fault.is_lock) throw Failure(fault.what());
     if (knowledge_.faults.contains(fault.table)) throw;
     const std::vector<TargetTable*> tables = target_.catalog.tables_of(fault.table);
@@ -62,7 +62,20 @@ bool MirrorTransaction::write(const ReadParcels& read) {
     read_pass(read);
   }
   finish();
+  if (const auto violation = target_.database.check_deferred_constraints()) throw_fault_of(*violation);
   return true;
+}
+
+/// If the referencing table is held already, the referenced one has lost a row that it still needs.
+void MirrorTransaction::throw_fault_of(const ConstraintViolation& violation) const {
+  const TargetDialect& dialect = target_.database.dialect();
+  for (const TargetName& name : violation.tables) {
+    for (const auto& [id, table] : target_.catalog.tables) {
+      if (dialect.quoted(table.stored_as) == dialect.quoted(name) && !holds_->is_held(table.source.id))
+        throw TableFault(table.source.id, violation.message);
+    }
+  }
+  throw PermanentFailure(violation.message);
 }
 
 void MirrorTransaction::open_writer() {

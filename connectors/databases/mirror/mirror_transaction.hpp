@@ -56,6 +56,7 @@ class MirrorTransaction {
   void plan_holds();
   bool plan_ddl(const std::vector<SchemaEvent>& events);
   void finish();
+  [[noreturn]] void throw_fault_of(const ConstraintViolation& violation) const;
   void alter(const std::vector<TableStatement>& statements);
 
   std::string_view unpublished_changes(const Parcel& parcel);

@@ -86,20 +86,25 @@ bool SchemaEvolution::is_replaced(const TargetTable& table) {
   return current != table.identity && current.starts_with(table.identity.substr(0, table.identity.find('/') + 1));
 }
 
+bool SchemaEvolution::has_users_columns(const TargetTable& table) {
+  return target_.database.describe(table.stored_as).types.size() > table.definition.columns.size();
+}
+
 bool SchemaEvolution::has_protected_rows(const TargetName& name) {
   return target_.policy.existing_rows == ExistingRows::Fail &&
          !target_.database.run("SELECT 1 FROM " + dialect_.quoted(name) + " LIMIT 1").empty();
 }
 
-/// A table is filled in place unless readers would see it incomplete, or would lose rows that the policy keeps.
+/// A table is filled in place unless readers would see it incomplete, or it would lose rows that the policy keeps, or the values of
+/// columns that a user has added.
 void SchemaEvolution::evolve(TargetTable& table, const SchemaEvent& event) {
   const TableDefinition& source = event.table.definition;
   if (dialect_.table_name(source) != table.name()) rename(table, event.table);
   const bool is_incompatible =
       needs_copy(event.before->definition, source) && !(target_.is_lenient() && only_resizes(table.definition, source));
   const bool is_visible = !table.is_hidden() && !created_.contains(table.id);
-  const bool is_copied_aside =
-      event.action == DatabaseAction::CopyBegin && (table.keeps_data || (is_visible && unfinished_.contains(event.table.id)));
+  const bool is_copied_aside = event.action == DatabaseAction::CopyBegin &&
+                               (table.keeps_data || (is_visible && (unfinished_.contains(event.table.id) || has_users_columns(table))));
   if (!is_incompatible && !is_copied_aside) return alter(table, event);
   // Of the tables that a copy replaces, only the first has rows that must be kept.
   const bool is_unseen = target_.catalog.outdated_table_of(event.table.id) != nullptr || (table.is_incomplete && table.is_hidden());
@@ -114,8 +119,8 @@ void SchemaEvolution::truncate(TargetTable& table, const SchemaEvent& event) {
     table.keeps_data = table.keeps_data || target_.is_lenient();
     return;
   }
-  table.keeps_rows = (event.is_partial && table.keeps_rows) || (target_.is_lenient() && !target_.archives_truncated_rows());
-  table.keeps_data = (event.is_partial && table.keeps_data) || table.keeps_rows;
+  table.has_truncated_rows = (event.is_partial && table.has_truncated_rows) || (target_.is_lenient() && !target_.archives_truncated_rows());
+  table.keeps_data = (event.is_partial && table.keeps_data) || table.has_truncated_rows;
 }
 
 TableDefinition SchemaEvolution::target_definition(const TableDefinition& source) const {
@@ -162,7 +167,8 @@ void SchemaEvolution::start(const SourceTable& source) {
     if (&other != holder && other.source.id == holder->source.id && other.status == Status::Live) other.status = Status::Dropped;
   }
   holder->status = holder->is_incomplete && holder->is_hidden() ? Status::Dropped : Status::Outdated;
-  if (is_idle && !holder->keeps_data && holder->stored_as == name && has_same_columns(holder->definition, target_definition(definition))) {
+  if (is_idle && !holder->keeps_data && holder->stored_as == name && has_same_columns(holder->definition, target_definition(definition)) &&
+      !has_users_columns(*holder)) {
     target_.catalog.tables.erase(SchemaVersion{holder->id});
     add_table(source);
   } else {

@@ -32,7 +32,10 @@ TableHolds Backlog::read_holds() {
     TableHold& hold = holds[std::stoull(found[0].value())] = {static_cast<TableHold::Cause>(take_number(row)),
                                                               std::string(take_value(row).text), std::string(take_value(row).text),
                                                               std::string(take_value(row).text), std::stoull(found[2].value())};
-    while (!row.empty()) hold.names.emplace(take_value(row).text);
+    while (!row.empty()) {
+      if (const PackedValue name = take_value(row); name.is_present()) hold.names.emplace(name.text);
+      else hold.parents.emplace(take_value(row).text);
+    }
   }
   return holds;
 }
@@ -50,6 +53,10 @@ void Backlog::write_holds(const TableHolds& before, const TableHolds& after) {
     pack_number(row, static_cast<std::uint64_t>(hold.cause));
     for (const std::string& text : {hold.reason, hold.name, hold.database}) pack_text(row, text);
     for (const std::string& name : hold.names) pack_text(row, name);
+    for (const std::string& parent : hold.parents) {
+      pack_null(row);
+      pack_text(row, parent);
+    }
     database_.create(OptionalTable::Backlog);
     database_.run(deletion(table) + " AND place = 0; INSERT INTO" + kBacklog + "VALUES (0, " + std::to_string(table) + ", " +
                   std::to_string(hold.mirror) + ", 0, 0, " + base64_literal(row) + ")");

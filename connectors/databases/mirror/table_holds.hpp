@@ -1,7 +1,7 @@
 // The tables of a mirror that are held, and their backlog: the changes that they have missed. Both are rows of one table in the target, so
 // they are committed with the rows of the other tables, and take no room in the job's state.
 //
-//   place 0    content := base64 of the packed row (cause, reason, name, database, name*)
+//   place 0    content := base64 of the packed row (cause, reason, name, database, name*, (NULL, parent)*)
 //   place > 0  content := base64 of a part of a sequence of changes (staged_changes.hpp); all parts with one commit number are complete
 #pragma once
 
@@ -24,8 +24,9 @@ struct TableHold {
   std::string reason = {};
   std::string name = {};  // TableDefinition::id()
   std::string database = {};
-  SchemaVersion mirror = 0;          // see MirrorBoard::mirror()
-  std::set<std::string> names = {};  // all that the table has had since it was held
+  SchemaVersion mirror = 0;            // see MirrorBoard::mirror()
+  std::set<std::string> names = {};    // all that the table has had since it was held
+  std::set<std::string> parents = {};  // likewise, of its cascading foreign keys
 
   friend bool operator==(const TableHold&, const TableHold&) = default;
 };

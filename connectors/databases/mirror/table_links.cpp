@@ -7,6 +7,13 @@ void TableLinks::NameIndex::add(SchemaVersion table, const Name& name) {
   tables[name].insert(table);
 }
 
+std::set<std::string> TableLinks::NameIndex::names_of(SchemaVersion table) const {
+  std::set<std::string> found;
+  if (!names.contains(table)) return found;
+  for (const auto& [database, name] : names.at(table)) found.insert(name);
+  return found;
+}
+
 void TableLinks::NameIndex::collect(const NameIndex& other, SchemaVersion table, std::set<SchemaVersion>& found) const {
   if (!other.names.contains(table)) return;
   for (const Name& name : other.names.at(table)) {
@@ -16,16 +23,13 @@ void TableLinks::NameIndex::collect(const NameIndex& other, SchemaVersion table,
 
 void TableLinks::add_name(SchemaVersion table, const std::string& database, const std::string& name) { own_.add(table, {database, name}); }
 
-void TableLinks::add(SchemaVersion table, const TableDefinition& definition) {
-  add_name(table, definition.database, definition.id());
-  for (const UnloggedCascade& cascade : definition.cascades) parents_.add(table, {definition.database, cascade.parent});
+void TableLinks::add_parent(SchemaVersion table, const std::string& database, const std::string& parent) {
+  parents_.add(table, {database, parent});
 }
 
-std::set<std::string> TableLinks::names_of(SchemaVersion table) const {
-  std::set<std::string> names;
-  if (!own_.names.contains(table)) return names;
-  for (const auto& [database, name] : own_.names.at(table)) names.insert(name);
-  return names;
+void TableLinks::add(SchemaVersion table, const TableDefinition& definition) {
+  add_name(table, definition.database, definition.id());
+  for (const UnloggedCascade& cascade : definition.cascades) add_parent(table, definition.database, cascade.parent);
 }
 
 std::set<SchemaVersion> TableLinks::children_of(SchemaVersion table) const {

@@ -38,6 +38,11 @@ std::vector<TableStatement> TablePlacement::place() {
       if (const TargetTable* holder = stored_as(table.name()); holder == nullptr || may_move(*holder)) claims.push_back(claim_name(table));
     }
   }
+  for (const Claim& claim : claims) {
+    const SchemaVersion owner = owner_of(claim.table->source.id);
+    if (claim.holder != nullptr && is_finished(*claim.holder) && owner_of(claim.holder->source.id) != owner)
+      owners_[owner_of(claim.holder->source.id)] = owner;
+  }
   for (Claim& claim : claims) attribute_faults(claim.table->source.id, [&] { vacate(claim); });
   for (Claim& claim : claims) attribute_faults(claim.table->source.id, [&] { fill(claim); });
   for (auto& [id, table] : tables) {
@@ -45,6 +50,11 @@ std::vector<TableStatement> TablePlacement::place() {
   }
   for (const SchemaVersion id : removed_) tables.erase(id);
   return ddl_.take();
+}
+
+SchemaVersion TablePlacement::owner_of(SchemaVersion table) const {
+  for (auto next = owners_.find(table); next != owners_.end(); next = owners_.find(table)) table = next->second;
+  return table;
 }
 
 /// A table stays under a name that an incomplete copy will need, so that its readers find it meanwhile.
@@ -55,7 +65,7 @@ bool TablePlacement::may_move(const TargetTable& table) const {
 }
 
 TablePlacement::Claim TablePlacement::claim_name(TargetTable& table) {
-  ddl_.belong_to(table.source.id);
+  belong_to(table);
   if (TargetTable* holder = stored_as(table.name())) return {&table, holder};
   TargetTable* holder = target_.catalog.outdated_table_of(table.source.id);
   if (holder == nullptr) holder = find_recent_holder(target_.catalog, table.name(), table.version);
@@ -67,7 +77,7 @@ TablePlacement::Claim TablePlacement::claim_name(TargetTable& table) {
 void TablePlacement::vacate(Claim& claim) {
   if (claim.holder == nullptr) return;
   TargetTable& holder = *claim.holder;
-  ddl_.belong_to(claim.table->source.id);
+  belong_to(*claim.table);
   const bool is_still_needed = holder.name() != claim.table->name() && holder.status != TargetTable::Status::Dropped;
   if (!keeps_identity(holder)) {
     const bool is_worthless = !is_still_needed && !loses_data(target_, holder, *claim.table);
@@ -93,7 +103,7 @@ void TablePlacement::vacate(Claim& claim) {
 
 void TablePlacement::fill(Claim& claim) {
   TargetTable& table = *claim.table;
-  ddl_.belong_to(table.source.id);
+  belong_to(table);
   if (!claim.vacated) return ddl_.rename(table, table.name());
   const TargetName original = claim.has_moved_rows ? claim.vacated->stored_as : original_names_.at(claim.vacated->id);
   const auto supplier = original_names_.find(table.id);
@@ -118,7 +128,7 @@ void TablePlacement::fill(Claim& claim) {
 /// For a table that is not live, or that has lost its name to another.
 void TablePlacement::tidy(TargetTable& table) {
   using enum TargetTable::Status;
-  ddl_.belong_to(table.source.id);
+  belong_to(table);
   if (table.status == Archived && table.has_ended) {
     ddl_.rename(table, table.name());
     removed_.insert(table.id);
@@ -140,8 +150,8 @@ void TablePlacement::archive(TargetTable& table) {
   removed_.insert(table.id);
 }
 
-/// The columns of others are never dropped. A table that has views stays, without rows, for the next table of its name. One with
-/// other additions does so for a while.
+/// A table with views is emptied, and waits for the next table of its name. One with a user's columns is archived. One with indexes or
+/// grants is emptied, and is dropped later unless a table has taken its name.
 void TablePlacement::drop(TargetTable& table) {
   const auto original = original_names_.find(table.id);
   if (!table.stored_as.name.empty() && !table.is_hidden() && original != original_names_.end()) {

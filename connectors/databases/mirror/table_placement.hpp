@@ -37,6 +37,8 @@ class TablePlacement {
     bool has_moved_rows = false;
   };
 
+  SchemaVersion owner_of(SchemaVersion table) const;
+  void belong_to(const TargetTable& table) { ddl_.belong_to(owner_of(table.source.id)); }
   bool may_move(const TargetTable& table) const;
   Claim claim_name(TargetTable& table);
   void vacate(Claim& claim);
@@ -56,6 +58,8 @@ class TablePlacement {
   std::map<SchemaVersion, TargetName> original_names_;  // before the statements, which have not run while they are planned
   std::set<TargetName> awaited_names_;                  // of the live tables that are incomplete or held
   std::set<SchemaVersion> removed_;                     // from the catalog
+  /// The statements of tables that pass a name on depend on each other. They belong to one source table, so that none follows a failed one.
+  std::map<SchemaVersion, SchemaVersion> owners_;
   std::vector<std::string> warnings_;
 };
 

@@ -43,8 +43,8 @@ class RowReplacer {
     archives_ = !old_.has_moved_rows && loses_data(target, table_, successor);
     table_.definition = with_ids_of(table_, successor);
     table_.version = successor.version;
-    keeps_rows_ = can_keep_rows(target, table_.definition, wanted_);
-    merges_ = keeps_rows_ && !wanted_.key.empty() && !target.database.has_unique_index(old_.readable_as);
+    alters_with_rows_ = can_keep_rows(target, table_.definition, wanted_);
+    merges_ = alters_with_rows_ && !wanted_.key.empty() && !target.database.has_unique_index(old_.readable_as);
     keeps_columns_ =
         merges_ && !old_.has_moved_rows && table_.status == TargetTable::Status::Outdated && (target.is_lenient() || table_.keeps_data);
   }
@@ -52,7 +52,7 @@ class RowReplacer {
   Replacement replace() {
     if (archives_) archive();
     const std::string deletion = "DELETE FROM " + quoted_;
-    if (!keeps_rows_) add_ddl([&] { ddl_.add(deletion); });
+    if (!alters_with_rows_) add_ddl([&] { ddl_.add(deletion); });
     add_ddl([&] { alter(); });
     // One statement, which MySQL runs as one transaction.
     std::vector<std::string> rows;
@@ -137,7 +137,7 @@ class RowReplacer {
       ddl_.add_column(table_.stored_as, without_backfill, place);
       return present.columns.push_back(std::move(column));
     }
-    if (keeps_rows_ && !is_widening(present.columns[*found].type, column.type)) column.type = present.columns[*found].type;
+    if (alters_with_rows_ && !is_widening(present.columns[*found].type, column.type)) column.type = present.columns[*found].type;
     else if (types[*found] != dialect_.column_type(wanted_, place))
       ddl_.add(dialect_.change_type(quoted_, dialect_.column_of(wanted_, place)));
     present.columns[*found] = std::move(column);
@@ -159,7 +159,7 @@ class RowReplacer {
   const TargetTable& successor_;
   const TableDefinition& wanted_ = successor_.definition;
   bool archives_ = false;
-  bool keeps_rows_ = false;
+  bool alters_with_rows_ = false;
   bool merges_ = false;
   bool keeps_columns_ = false;  // that the source no longer has
   Replacement result_;

@@ -15,7 +15,7 @@ std::optional<api::MirrorTableInfo> state_in_catalog(const TargetTable& table) {
     info.reason = "the job has no copy in progress for its new definition; if that lasts, copy it again";
   } else if (table.is_incomplete) {
     info.state = api::table_state::kCopying;
-  } else if (table.keeps_rows) {
+  } else if (table.has_truncated_rows) {
     info.reason = kKeepsTruncatedRows;
   } else {
     return std::nullopt;

@@ -21,7 +21,7 @@ std::string catalog_entry_of(const TargetTable& table) {
   pack_text(row, table.source.packed());
   pack_text(row, pack_definition(table.definition));
   pack_text(row, table.identity);
-  for (const bool flag : {table.is_incomplete, table.keeps_rows}) pack_number(row, flag ? 1 : 0);
+  for (const bool flag : {table.is_incomplete, table.has_truncated_rows}) pack_number(row, flag ? 1 : 0);
   pack_target_name(row, table.stored_as);
   pack_target_name(row, table.former_name);
   pack_number(row, table.renamed_at);
@@ -52,7 +52,7 @@ TargetTable table_of_entry(SchemaVersion id, const std::string& entry) {
     return table;
   }
   table.is_incomplete = take_number(row) != 0;
-  table.keeps_rows = take_number(row) != 0;
+  table.has_truncated_rows = take_number(row) != 0;
   table.stored_as = take_target_name(row);
   table.former_name = take_target_name(row);
   table.renamed_at = take_number(row);

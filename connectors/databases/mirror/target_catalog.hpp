@@ -2,7 +2,7 @@
 // other tables there, whichever checkpoint the job is restored from.
 //
 //   entry := base64 of the packed row (version, status, is_hidden, keeps_data, has_ended, source, definition, [identity,
-//            [is_incomplete, keeps_rows, stored_as, former_name, renamed_at, [expires_at]]])
+//            [is_incomplete, has_truncated_rows, stored_as, former_name, renamed_at, [expires_at]]])
 #pragma once
 
 #include <weir/connectors/source_schema.hpp>
@@ -30,7 +30,7 @@ struct TargetTable {
   TableDefinition definition = {};  // with the target's names, and with the source's types and column IDs
   std::string identity = {};        // see TargetDatabase::identity_of(); empty until the table exists
   bool is_incomplete = false;       // its copy has not ended
-  bool keeps_rows = false;          // it has truncated rows among the current ones
+  bool has_truncated_rows = false;  // among the current ones
   TargetName stored_as = {};        // its present name
   TargetName former_name = {};      // before its latest rename in the source
   SchemaVersion renamed_at = 0;

@@ -51,6 +51,11 @@ struct TableStatement {
   std::string text;
 };
 
+struct ConstraintViolation {
+  std::string message;
+  std::vector<TargetName> tables;  // that of the constraint, and for a foreign key then the referenced one
+};
+
 struct ExistingTable {
   std::map<std::string, std::string> types;  // by column; empty if there is no such table
   std::vector<std::string> key;
@@ -80,8 +85,7 @@ class TargetDatabase {
     std::string title;   // "MySQL at db:3306"
     std::string server;  // see server_identity_query()
     std::string database;
-    std::string catalog;  // the table (id, checksum, entry) of the TargetCatalog, which exists
-    bool has_transactional_ddl = false;
+    std::string catalog;                // the table (id, checksum, entry) of the TargetCatalog, which exists
     std::size_t most_locks = SIZE_MAX;  // on tables and indexes, that one transaction may take
   };
 
@@ -114,6 +118,8 @@ class TargetDatabase {
   /// Before any write of the transaction: runs those statements again, or forgets them.
   virtual void retry_alterations(const std::set<SchemaVersion>& /*tables*/) {}
   virtual void discard_alterations(SchemaVersion /*table*/) {}
+  /// After all writes of the transaction.
+  virtual std::optional<ConstraintViolation> check_deferred_constraints() { return std::nullopt; }
   virtual void commit() = 0;
   virtual void roll_back() = 0;
 

@@ -121,15 +121,16 @@ void TaskBacklog::retry() { replay(); }
 void TaskBacklog::abandon(const std::set<SchemaVersion>& tables, const std::string& reason) {
   if (std::ranges::all_of(tables, [&](SchemaVersion table) { return is_abandoned(table); })) return;
   const TableLinks links = all_links();
-  const std::string inherited = "it misses the cascades of the held table '" + name_of(*tables.begin()) + "'";
-  for (std::vector<SchemaVersion> pending(tables.begin(), tables.end()); !pending.empty();) {
-    const SchemaVersion next = pending.back();
-    pending.pop_back();
-    if (is_abandoned(next)) continue;
-    const std::string why = (tables.contains(next) ? reason : inherited) + "; resuming it copies it again";
-    options_.log.report_table(next, name_of(next) + " is held: " + why);
-    set_hold({next, TaskHoldCause::Abandoned, name_of(next), why});
-    std::ranges::copy(links.children_of(next), std::back_inserter(pending));
+  std::vector<std::pair<SchemaVersion, std::string>> pending;  // with the reasons
+  for (const SchemaVersion table : tables) pending.emplace_back(table, reason);
+  for (std::size_t next = 0; next < pending.size(); ++next) {
+    const SchemaVersion table = pending[next].first;
+    if (is_abandoned(table)) continue;
+    const std::string why = pending[next].second + "; resuming it copies it again";
+    options_.log.report_table(table, name_of(table) + " is held: " + why);
+    set_hold({table, TaskHoldCause::Abandoned, name_of(table), why});
+    for (const SchemaVersion child : links.children_of(table))
+      pending.emplace_back(child, "it misses the cascades of the held table '" + name_of(table) + "'");
   }
   replay();
 }

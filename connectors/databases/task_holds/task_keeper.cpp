@@ -2,25 +2,28 @@
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/task_backlog.hpp>
-#include <weir/connectors/task_letters.hpp>
 #include <weir/state/annotations.hpp>
 
 namespace weir::databases {
 namespace {
+
+bool keeps_every_change(const TaskKeeperOptions& options) {
+  return options.policy.table_errors == TableErrors::Fail || (options.is_history && options.policy.table_errors == TableErrors::Auto);
+}
 
 class TaskKeeper final : public TableKeeper {
  public:
   TaskKeeper(const Parts& parts, TaskKeeperOptions options)
       : parts_(parts),
         options_(std::move(options)),
-        letters_(parts.context, parts.sink, options_.policy.invalid_values),
+        letters_(parts.context, parts.sink, options_.policy.invalid_values, options_.letters),
         backlog_({.holds = parts.context.state().list<TaskHold>("held tables", ChunkKind::Union),
                   .changes = parts.context.state().list<BackloggedChange>("backlog", ChunkKind::Union),
                   .schema = parts.schema,
                   .log = parts.log,
                   .emit = [this](const MirroredChange& change) { stage(change); },
                   .repeats_cascades = options_.repeats_cascades,
-                  .keeps_every_change = options_.is_history || options_.policy.table_errors == TableErrors::Fail}),
+                  .keeps_every_change = keeps_every_change(options_)}),
         truncated_(parts.context.state().list<SchemaVersion>(annotation_name("truncated tables"), ChunkKind::Union)) {}
 
   void take(const MirroredChange& change) override {
@@ -38,7 +41,7 @@ class TaskKeeper final : public TableKeeper {
     for (const SourceTable* table : parts_.schema.tables()) {
       if (options_.refusal_text(table->definition) == row.text) return backlog_.abandon({table->id}, row.message);
     }
-    warn(parts_.context.name(), "rows were refused that belong to no current table: " + row.message);
+    warn(parts_.context.name(), "changes were discarded that belong to no current table: " + row.message);
   }
 
   bool tend(ProcessingTime /*now*/) override {

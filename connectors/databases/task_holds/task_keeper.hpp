@@ -1,11 +1,11 @@
 // For a target that can neither store the changes of a held table nor reject single rows in a transaction. The task keeps the backlog and
 // finds the dead letters before it stages a change.
 //
-// A fault that only the publisher finds comes too late for the backlog, so that table is abandoned (task_backlog.hpp). The publisher reports
-// it as the refusal of a staged row, or on the board under the table's latest version that it has seen.
+// A fault that only the publisher finds comes too late for the backlog, so that table is abandoned (task_backlog.hpp). It is reported
+// as the refusal of a staged row, or on the board under the table's latest version that the publisher has seen.
 #pragma once
 
-#include <weir/connectors/table_keeper.hpp>
+#include <weir/connectors/task_letters.hpp>
 
 namespace weir::databases {
 
@@ -16,6 +16,7 @@ struct TaskKeeperOptions {
   bool keeps_truncated_rows = false;  // among the later rows, unless the behavior is Evolve
   /// The encoder then gets Marks. In `before`, they have the packed IDs of the tables whose changes are not all staged.
   bool takes_marks = false;
+  LetterOptions letters = {};
   /// The RefusedRow::text of the table's rows.
   std::function<std::string(const TableDefinition&)> refusal_text = {};
 };

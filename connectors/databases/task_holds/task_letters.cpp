@@ -5,6 +5,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/letter_fields.hpp>
+#include <weir/connectors/target_dialect.hpp>
 #include <weir/dataflow/operator_clock.hpp>
 #include <weir/encoding/text_scan.hpp>
 #include <weir/record/calendar.hpp>
@@ -60,10 +61,11 @@ TableDefinition letter_table(const TableDefinition& source) {
 
 }  // namespace
 
-TaskLetters::TaskLetters(OperatorContext& context, StagedSink& sink, InvalidValues invalid_values)
+TaskLetters::TaskLetters(OperatorContext& context, StagedSink& sink, InvalidValues invalid_values, LetterOptions options)
     : context_(context),
       sink_(sink),
       invalid_values_(invalid_values),
+      options_(options),
       stored_letters_(context.state().list<StoredLetter>("dead letters", ChunkKind::Union)),
       stored_table_(context.state().list<std::string>("dead letter table", ChunkKind::Union)) {
   for (const StoredLetter& letter : stored_letters_) letters_[letter.table].insert(letter.id);
@@ -133,7 +135,7 @@ void TaskLetters::add(const SourceTable& table, const DatabaseChange& row, const
   const std::uint64_t id = dead_letter_id(table, row.after.view());
   const Timestamp now(EventTime{wall_time(context_).ms});
   const std::string json = storable_text(dead_letter_json(table.definition, row.after.view()));
-  for (std::size_t bytes = json.size();; bytes /= 2) {
+  for (std::size_t bytes = std::min(json.size(), options_.most_row_bytes);; bytes /= 2) {
     std::string packed;
     for (const std::string& text :
          {std::to_string(id), storable_text(table.definition.id()), std::string(dead_letter_action(row.action)),
@@ -179,7 +181,8 @@ void TaskLetters::remove_all(SchemaVersion table) {
 
 void TaskLetters::define_table(const TableDefinition& source) {
   const SchemaVersion version = schema_version_now();
-  const TableDefinition definition = letter_table(source);
+  TableDefinition definition = letter_table(source);
+  if (options_.has_unique_name) definition.name = hashed_name(definition.name, std::to_string(version));
   own_ = {version, version, version, static_cast<std::uint32_t>(definition.columns.size() + 1), definition};
   const SchemaEvent event{DatabaseAction::Define, *own_};
   const MirroredChange change{event.table, nullptr, &event};

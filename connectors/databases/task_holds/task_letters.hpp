@@ -15,10 +15,16 @@ struct StoredLetter {
 };
 WEIR_LAZY_RECORD(StoredLetter, table, id);
 
+struct LetterOptions {
+  /// The mirror owns its tables, so that of the letters gets a name that no other mirror in the target has.
+  bool has_unique_name = false;
+  std::size_t most_row_bytes = SIZE_MAX;  // of the row's text in a letter
+};
+
 class TaskLetters {
  public:
   /// Declares state. The context and the sink outlive this.
-  TaskLetters(OperatorContext& context, StagedSink& sink, InvalidValues invalid_values);
+  TaskLetters(OperatorContext& context, StagedSink& sink, InvalidValues invalid_values, LetterOptions options);
 
   /// Throws PermanentFailure for a refused row if the policy is InvalidValues::Fail.
   void stage(const SourceTable& table, const DatabaseChange& row);
@@ -47,6 +53,7 @@ class TaskLetters {
   OperatorContext& context_;
   StagedSink& sink_;
   const InvalidValues invalid_values_;
+  const LetterOptions options_;
   std::vector<StoredLetter>& stored_letters_;
   std::vector<std::string>& stored_table_;  // `own_`, packed
   std::map<SchemaVersion, std::set<std::uint64_t>> letters_;

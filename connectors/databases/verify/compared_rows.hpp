@@ -54,6 +54,7 @@ struct RowScan {
   std::uint64_t piece_rows = 0;                    // that a server should read at a time
   bool is_whole_table = false;                     // otherwise the range is one piece
   Pace pace = {};
+  std::uint64_t rows = 0;  // in the range, once they are counted
 };
 
 class ComparedRows {

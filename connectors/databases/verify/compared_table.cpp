@@ -107,7 +107,7 @@ Listing ComparedTable::list(const RowScan& scan, const std::set<std::uint64_t>& 
   Listing listing;
   for_pieces(scan, [&](const std::string& condition) {
     add_rows(condition + is_wanted, listing);
-    return scan.piece_rows;
+    return has_ordered_key() ? scan.piece_rows : scan.rows;
   });
   return listing;
 }

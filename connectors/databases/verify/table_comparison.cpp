@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t kSuspectsPerEpoch = 10'000;
 constexpr std::uint64_t kMostDifferingRows = 100'000;  // beyond these, a new copy is cheaper than a repair
 constexpr std::uint64_t kListedRows = 50'000;          // by one scan
+constexpr std::uint64_t kMostBuckets = 1'000'000;      // whose checksums take about 200 MB
 
 /// ["7","a"]
 std::string shown_key(const RowTexts& key) {
@@ -34,6 +35,7 @@ TableComparison::TableComparison(VerifySession& session, SourceTable table, Opti
       source_(session.source(), definition_, {definition_.schema, definition_.name}, definition_),
       target_(session.target().rows_of(table_)),
       has_ranges_(source_.has_portable_order() && target_->has_portable_order()),
+      keeps_surplus_rows_(session.target().has_truncated_rows(table_)),
       result_{id_} {}
 
 api::VerifiedTableInfo TableComparison::compare_all_rows() {
@@ -54,7 +56,7 @@ api::VerifiedTableInfo TableComparison::compare_orphans() {
     const SourceTable* const parent = session_.find(cascade.parent);
     std::optional<RowKeys> orphans;
     if (parent != nullptr) orphans = session_.target().orphans(table_, cascade, *parent, kMostDifferingRows);
-    if (!orphans) return compare_all_rows();
+    if (!orphans || orphans->size() >= kMostDifferingRows) return compare_all_rows();
     suspects_.merge(*orphans);
   }
   settle_suspects();
@@ -79,23 +81,40 @@ void TableComparison::compare_range(const KeyRange& range) {
   const Checksum target = target_->checksums(of_target)[0];
   if (source == target) return;
 
-  // With the square root, the checksums of the buckets and the rows of one bucket are about equally large.
   const std::uint64_t rows = std::max(source.rows, target.rows);
-  of_source.buckets = of_target.buckets = static_cast<std::uint64_t>(std::sqrt(static_cast<double>(rows))) + 1;
+  of_source.rows = of_target.rows = rows;
   of_source.piece_rows = of_target.piece_rows = std::min(options_.range_rows, rows);
-  list_differences(of_source, of_target);
+  // With the square root of rows times differences, the checksums of the buckets and the listed rows are about equally many. Each listing
+  // scans the range, so smaller buckets are tried first if many differ.
+  for (std::uint64_t differences = 1;;) {
+    const double root = std::sqrt(static_cast<double>(rows) * static_cast<double>(differences));
+    of_source.buckets = of_target.buckets = std::min(static_cast<std::uint64_t>(root) + 1, kMostBuckets);
+    const Buckets buckets = differing_buckets(of_source, of_target);
+    std::uint64_t listed = 0;
+    for (const auto& [bucket, its_rows] : buckets) listed += its_rows;
+    if (listed <= 2 * kListedRows || buckets.size() < 4 * differences || of_source.buckets == kMostBuckets)
+      return list_differences(of_source, of_target, buckets);
+    differences = buckets.size();
+  }
 }
 
-void TableComparison::list_differences(const RowScan& of_source, const RowScan& of_target) {
-  std::map<std::uint64_t, std::pair<Checksum, Checksum>> buckets;
-  for (const auto& [bucket, checksum] : source_.checksums(of_source)) buckets[bucket].first = checksum;
-  for (const auto& [bucket, checksum] : target_->checksums(of_target)) buckets[bucket].second = checksum;
-  std::erase_if(buckets, [](const auto& bucket) { return bucket.second.first == bucket.second.second; });
+TableComparison::Buckets TableComparison::differing_buckets(const RowScan& of_source, const RowScan& of_target) {
+  std::map<std::uint64_t, std::pair<Checksum, Checksum>> checksums;
+  for (const auto& [bucket, checksum] : source_.checksums(of_source)) checksums[bucket].first = checksum;
+  for (const auto& [bucket, checksum] : target_->checksums(of_target)) checksums[bucket].second = checksum;
+  Buckets buckets;
+  for (const auto& [bucket, sides] : checksums) {
+    if (sides.first != sides.second) buckets[bucket] = std::max(sides.first.rows, sides.second.rows);
+  }
+  return buckets;
+}
+
+void TableComparison::list_differences(const RowScan& of_source, const RowScan& of_target, const Buckets& buckets) {
   for (auto next = buckets.begin(); next != buckets.end() && !is_hopeless();) {
     std::set<std::uint64_t> group;
     for (std::uint64_t rows = 0; next != buckets.end() && rows < kListedRows; ++next) {
       group.insert(next->first);
-      rows += std::max(next->second.first.rows, next->second.second.rows);
+      rows += next->second;
     }
     const Listing listed = source_.list(of_source, group);
     for (auto& [identity, difference] : differences(listed, target_->list(of_target, group)))
@@ -160,7 +179,7 @@ void TableComparison::repair(const Differences& differences) {
   RowKeys missing;
   for (const auto& [identity, row] : differences) {
     const auto& [source, target] = row;
-    for (std::uint64_t rows = source.checksum.rows; rows < target.checksum.rows; ++rows) {
+    for (std::uint64_t rows = source.checksum.rows; rows < target.checksum.rows && !keeps_surplus_rows_; ++rows) {
       const DatabaseChange deletion{DatabaseAction::Delete, id_, packed_texts(definition_, key, target.key), {}, {}, true};
       repairs.push_back({identity, deletion});
     }

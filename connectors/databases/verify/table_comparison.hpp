@@ -33,10 +33,12 @@ class TableComparison {
     ListedRow target = {};
   };
   using Differences = std::map<std::string, Difference>;
+  using Buckets = std::map<std::uint64_t, std::uint64_t>;  // with the number of rows on the larger side
 
   RowTexts end_of_range(const RowTexts& after);
   void compare_range(const KeyRange& range);
-  void list_differences(const RowScan& of_source, const RowScan& of_target);
+  Buckets differing_buckets(const RowScan& of_source, const RowScan& of_target);
+  void list_differences(const RowScan& of_source, const RowScan& of_target, const Buckets& buckets);
   Differences differences(const Listing& source, const Listing& target);
 
   void settle_suspects();
@@ -53,6 +55,7 @@ class TableComparison {
   ComparedTable source_;
   const std::unique_ptr<ComparedRows> target_;
   const bool has_ranges_;
+  const bool keeps_surplus_rows_;  // a repair cannot tell them from the truncated rows that the policy keeps
   RowKeys suspects_;
   api::VerifiedTableInfo result_;
 };

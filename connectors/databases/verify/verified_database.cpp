@@ -34,6 +34,8 @@ class VerifiedDatabase final : public VerifiedTarget {
 
   std::unique_ptr<ComparedRows> rows_of(const SourceTable& table) override { return compared(table); }
 
+  bool has_truncated_rows(const SourceTable& table) override { return tables_.at(table.id).has_truncated_rows; }
+
   std::optional<RowKeys> orphans(const SourceTable& table, const UnloggedCascade& key, const SourceTable& parent,
                                  std::uint64_t limit) override {
     const auto children = compared(table);

@@ -23,6 +23,8 @@ class VerifiedTarget {
 
   /// Of one of the last tables(). The result must not outlive the target, and reads its current snapshot.
   virtual std::unique_ptr<ComparedRows> rows_of(const SourceTable& table) = 0;
+  /// Whether the mirror's policy has kept rows in the table that the source has truncated.
+  virtual bool has_truncated_rows(const SourceTable& table) = 0;
   /// Up to `limit` rows that refer to no row of the parent by that foreign key. Returns nothing if the target cannot find them.
   virtual std::optional<RowKeys> orphans(const SourceTable& /*table*/, const UnloggedCascade& /*key*/, const SourceTable& /*parent*/,
                                          std::uint64_t /*limit*/) {

@@ -60,16 +60,21 @@ void Verifier::serve() {
 }
 
 void Verifier::run(const Request& request) {
+  constexpr Duration kPostponement{3'000};
   const char* status = "done";
+  std::vector<std::string> postponed;
   try {
     for (const std::string& table : request.tables) {
       const api::VerifiedTableInfo result = verify(table, request);
       if (!request.suspicions.empty()) follow_suspicion(result);
+      if (!request.suspicions.empty() && result.problem && result.differing_rows == 0) postponed.push_back(table);
       update(request, [&](api::VerificationInfo& info) {
         ++info.compared_tables;
         if (result.differing_rows > 0 || result.problem) info.findings.push_back(result);
       });
     }
+    if (!postponed.empty()) pause(kPostponement);
+    for (const std::string& table : postponed) links_.mailbox.suspect(table, request.suspicions.at(table));
   } catch (const Cancelled&) {
     status = "cancelled";
   }
@@ -106,7 +111,7 @@ api::VerifiedTableInfo Verifier::try_to_verify(const std::string& table, const R
   if (!session_) session_.emplace(links_, stop_, [this](Duration time) { pause(time); });
   session_->renew_epoch();
   const SourceTable* const found = session_->find(table);
-  if (found == nullptr) return {.name = table, .problem = "it is held, is being copied, or was dropped"};
+  if (found == nullptr) return {.name = table, .problem = "it is paused, held, skipped or being copied, or was dropped"};
   const auto paced = [&](std::uint64_t scanned, std::uint64_t compared) {
     update(request, [&](api::VerificationInfo& info) {
       info.compared_rows += compared;

@@ -5,6 +5,7 @@
 #include <weir/connectors/task_keeper.hpp>
 #include <weir/kafka/mirror_messages.hpp>
 #include <weir/kafka/new_topic.hpp>
+#include <weir/kafka/topic_keeper.hpp>
 #include <weir/kafka/topic_rules.hpp>
 
 namespace weir {
@@ -92,10 +93,11 @@ databases::MirrorWriterPtr KafkaMirror::writer() const {
                     .topic_field = "table"};
   if (table_errors != TableErrors::Fail) topics.errors.rows = BadRows::Collect;
   const databases::MirrorLinks links(schema_changes);
-  StagingOptions staging = topics.publishing();
-  if (table_errors != TableErrors::Fail) {
+  const auto halted = table_errors != TableErrors::Fail ? std::make_shared<kafka::HaltedTopics>() : nullptr;
+  StagingOptions staging = topics.publishing({}, halted);
+  if (halted) {
     staging.describe = [](std::string_view rows, const std::string& layout) {
-      return std::string(staged_message_at(rows, 0, layout).topic);
+      return std::string(rows.substr(0, staged_message_at(rows, 0, layout).bytes));
     };
   }
   staging.encode = [messages = kafka::MirrorMessages(prefix, format)](std::string& rows, const void* record) mutable {
@@ -104,9 +106,13 @@ databases::MirrorWriterPtr KafkaMirror::writer() const {
   staging.connect = [options = *this, links, connect = staging.connect](const PublisherContext& context) {
     return std::make_unique<MirrorTopicPublisher>(options, links, connect(context));
   };
-  const databases::TaskKeeperOptions keeping{
-      .policy = {.invalid_values = invalid_values}, .is_history = true, .refusal_text = kafka::topic_suffix};
-  return databases::make_mirror_writer({std::move(staging), links, databases::task_keeper(keeping)});
+  constexpr std::size_t kLetterRowBytes = 4'096;  // only a row that is too large becomes a letter, and a topic's limit may be low
+  databases::MakeTableKeeper keeper = databases::task_keeper({.policy = {.invalid_values = invalid_values, .table_errors = table_errors},
+                                                              .is_history = true,
+                                                              .letters = {.most_row_bytes = kLetterRowBytes},
+                                                              .refusal_text = kafka::topic_suffix});
+  if (halted) keeper = kafka::topic_keeper({std::move(keeper), halted, prefix});
+  return databases::make_mirror_writer({std::move(staging), links, std::move(keeper)});
 }
 
 }  // namespace weir

@@ -97,7 +97,7 @@ RecordTarget KafkaTopic::keyed_target() const {
   return target;
 }
 
-StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
+StagingOptions KafkaTopic::publishing(const std::string& deferred, std::shared_ptr<kafka::HaltedTopics> halted) const {
   require_writable(*this);
   const bool once = delivery == KafkaDelivery::ExactlyOnce;
   const bool is_fenced = !once && fencing.value_or(false) && !markers.empty();
@@ -113,7 +113,8 @@ StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
                              known,
                              codec,
                              key_codec,
-                             is_fenced ? std::make_shared<KafkaFencing>() : nullptr};
+                             is_fenced ? std::make_shared<KafkaFencing>() : nullptr,
+                             std::move(halted)};
   const auto connect = [writing](const PublisherContext& context) { return connect_to_topic(writing, context); };
   // A missing topic is no error yet, because the cluster may create it.
   const auto check_start = [cluster = writing.cluster](const StartCheck&, const StopSignal&) {

@@ -22,6 +22,10 @@
 
 namespace weir {
 
+namespace kafka {
+class HaltedTopics;
+}
+
 enum class KafkaCompression : std::uint8_t { None, Gzip, Snappy, Lz4, Zstd };
 
 enum class KafkaPartitioning : std::uint8_t {
@@ -81,8 +85,8 @@ struct KafkaTopic {
   }
 
   /// All but the encoder, for a sink that makes its messages by itself (staged_message.hpp). With any `topic_field` they name their topics.
-  /// `deferred` is what codecs add to the layout.
-  StagingOptions publishing(const std::string& deferred = {}) const;
+  /// `deferred` is what codecs add to the layout. For `halted`, see topic_publisher.hpp.
+  StagingOptions publishing(const std::string& deferred = {}, std::shared_ptr<kafka::HaltedTopics> halted = nullptr) const;
 
  private:
   RecordTarget keyed_target() const;

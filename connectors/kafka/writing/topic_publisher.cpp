@@ -8,6 +8,7 @@
 #include <weir/kafka/deferred_heads.hpp>
 #include <weir/kafka/direct_choice.hpp>
 #include <weir/kafka/direct_producer.hpp>
+#include <weir/kafka/halted_topics.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
 #include <weir/kafka/prefetch_ahead.hpp>
@@ -46,6 +47,30 @@ class TopicPublisher final : public Publisher {
   }
 
   std::uint64_t publish(const Parcel& parcel) override {
+    if (!writing_.halted) return write(parcel);
+    halted_from_.clear();
+    for (const std::string& topic : writing_.halted->all()) halted_from_[topic] = 0;
+    const std::uint64_t marker = write(parcel);
+    for (const Refusal& refusal : refusals_) {
+      if (refusal.after >= parcel.after) writing_.halted->halt(refusal.column);
+    }
+    return marker;
+  }
+
+  std::vector<Refusal> take_refusals() override { return std::exchange(refusals_, {}); }
+  std::string peer() const override { return "Kafka at " + writing_.cluster.brokers; }
+
+  bool has_reached(const std::string& lane, std::uint64_t number) override {
+    if (!has_markers() || fence_) return true;  // a fenced task does not mark its own lane
+    std::uint64_t& known = markers_.numbers[lane];
+    if (known < number) known = std::max(known, read_markers(writing_, {lane}, context_.stop).numbers[lane]);
+    return known >= number;
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  std::uint64_t write(const Parcel& parcel) {
     client_.hear();
     // Lanes are published one after the other.
     for (auto& lanes = context_.lanes; lanes.at(0) != parcel.lane; lanes.erase(lanes.begin())) {
@@ -72,18 +97,19 @@ class TopicPublisher final : public Publisher {
     return markers_.numbers[parcel.lane];
   }
 
-  std::vector<Refusal> take_refusals() override { return std::exchange(refusals_, {}); }
-  std::string peer() const override { return "Kafka at " + writing_.cluster.brokers; }
-
-  bool has_reached(const std::string& lane, std::uint64_t number) override {
-    if (!has_markers() || fence_) return true;  // a fenced task does not mark its own lane
-    std::uint64_t& known = markers_.numbers[lane];
-    if (known < number) known = std::max(known, read_markers(writing_, {lane}, context_.stop).numbers[lane]);
-    return known >= number;
+  void refuse(const Parcel& parcel, const StagedKafkaMessage& message, RowFault fault) {
+    if (writing_.halted) {
+      if (message.topic.empty()) throw Failure(fault.reason);  // all other topics depend on this one
+      fault.column = message.topic;
+      if (!is_halted(message)) halted_from_[fault.column] = message.offset;
+    }
+    refusals_.push_back(leave_out(parcel, message.offset, std::move(fault)));
   }
 
- private:
-  using Clock = std::chrono::steady_clock;
+  bool is_halted(const StagedKafkaMessage& message) const {
+    const auto halted = halted_from_.find(message.topic);
+    return halted != halted_from_.end() && message.offset >= halted->second;
+  }
 
   bool has_markers() const { return !writing_.markers.empty(); }
   bool is_marked(const std::string& lane) const { return !fence_ || lane != context_.lanes.back(); }
@@ -186,11 +212,12 @@ class TopicPublisher final : public Publisher {
     std::erase_if(messages, [&](const StagedKafkaMessage& message) {
       const auto known = rules_.find(message.topic);
       std::optional<RowFault> fault;
-      if (known == rules_.end() || known->second.fault_of(message))
+      if (is_halted(message)) fault.emplace();
+      else if (known == rules_.end() || known->second.fault_of(message))
         fault = (fresh.insert(message.topic).second ? look_at(message.topic) : known->second).fault_of(message);
       if (!fault) fault = heads_.complete(message);  // only now, so that no schema is registered for a topic that is not there
       if (!fault) return false;
-      refusals_.push_back(leave_out(parcel, message.offset, *std::move(fault)));
+      refuse(parcel, message, *std::move(fault));
       return true;
     });
     std::erase_if(rules_, [](const auto& entry) { return !entry.second.unusable.empty(); });  // records may name any number of those
@@ -255,20 +282,22 @@ class TopicPublisher final : public Publisher {
   /// Finds the refused ones among the suspects by transactions that it aborts.
   void remove_refused(const Parcel& parcel, std::span<const StagedKafkaMessage> suspects, StagedMessages& messages) {
     std::optional<MessageProducer> producer;
-    const auto try_messages = [&](std::size_t first, std::size_t end) {
+    const auto try_messages = [&](std::size_t first, std::size_t end) -> std::optional<RowFault> {
+      StagedMessages tried(suspects.begin() + static_cast<std::ptrdiff_t>(first), suspects.begin() + static_cast<std::ptrdiff_t>(end));
+      std::erase_if(tried, [&](const StagedKafkaMessage& message) { return is_halted(message); });  // apply_rules() removes these
       if (!producer) {
         producer.emplace(writing_, options_of(producer_name(parcel.lane)), context_);
         enter_fence();
       }
       producer->begin();
-      const auto refusal = producer->send(suspects.subspan(first, end - first));
+      const auto refusal = producer->send(tried);
       if (refusal) producer.reset();
       else producer->abort();
       return refusal ? std::optional(refusal->fault) : std::nullopt;
     };
     std::set<std::size_t> refused;  // offsets
     sift_rows(suspects.size(), try_messages, [&](std::size_t index, RowFault fault) {
-      refusals_.push_back(leave_out(parcel, suspects[index].offset, std::move(fault)));
+      refuse(parcel, suspects[index], std::move(fault));
       refused.insert(suspects[index].offset);
     });
     std::erase_if(messages, [&](const StagedKafkaMessage& message) { return refused.contains(message.offset); });
@@ -316,6 +345,7 @@ class TopicPublisher final : public Publisher {
   StagedMessages messages_;  // of the parcel; kept for its capacity
   Markers markers_;
   std::vector<Refusal> refusals_;
+  std::map<std::string, std::size_t, std::less<>> halted_from_;  // by topic, an offset in the parcel
 };
 
 }  // namespace

@@ -16,6 +16,9 @@
 namespace weir {
 
 class KnownRules;
+namespace kafka {
+class HaltedTopics;
+}
 
 /// What a fenced task remembers when it connects again.
 struct KafkaFencing {
@@ -33,6 +36,8 @@ struct KafkaWriting {
   SharedCodec value_codec = {};
   SharedCodec key_codec = {};
   std::shared_ptr<KafkaFencing> fencing = nullptr;  // for a fenced at-least-once sink; owned by the publishers of one task
+  /// If set, a refusal halts its topic. Its column is then the topic, and its reason is empty if it merely follows another refusal.
+  std::shared_ptr<kafka::HaltedTopics> halted = nullptr;  // owned with the sink's task
 };
 
 std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const PublisherContext& context);

@@ -237,7 +237,8 @@ weir::databases::MirrorWriterPtr weir::IcebergMirror::writer() const {
   const databases::TaskKeeperOptions keeping{.policy = policy,
                                              .repeats_cascades = true,
                                              .keeps_truncated_rows = policy.truncated_rows == TruncatedRows::Keep,
-                                             .takes_marks = true};
+                                             .takes_marks = true,
+                                             .letters = {.has_unique_name = true}};
   return databases::make_mirror_writer(
       {std::move(staging), links, databases::task_keeper(keeping), [token](const FencingToken& current) { token->set(current); }});
 }

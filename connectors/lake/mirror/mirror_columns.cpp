@@ -189,6 +189,8 @@ std::optional<TableAlteration> mirror_alteration(const TableDescription& table, 
   TableAlteration alteration{.set_properties = {{kMirrorSource, source_property(event.table)}}};
   if (keeps && event.action == DatabaseAction::Truncate && (event.is_partial || truncated_rows == TruncatedRows::Keep))
     alteration.set_properties[kMirrorKeeps] = "data";
+  if (keeps && event.action == DatabaseAction::Truncate && !event.is_partial && truncated_rows == TruncatedRows::Keep)
+    alteration.set_properties[kMirrorTruncated] = "true";
 
   std::vector<ColumnChange> last;  // they take names that the other changes free
   std::set<std::string> matched;

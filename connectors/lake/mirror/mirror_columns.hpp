@@ -11,6 +11,8 @@ namespace weir::lake {
 inline constexpr const char* kMirrorSource = "weir.mirror.source";
 /// The table property that says what the table keeps although the source has discarded it: "data", or the whole "table".
 inline constexpr const char* kMirrorKeeps = "weir.mirror.keeps";
+/// Set if the table has rows that the source has truncated. A new copy replaces such a table.
+inline constexpr const char* kMirrorTruncated = "weir.mirror.truncated-rows";
 
 std::string source_property(const databases::SourceTable& source);
 std::optional<databases::SourceTable> source_in(const Properties& properties);

@@ -126,6 +126,8 @@ void MirrorNamespace::require_replaceable(MirrorTable& existing, const databases
   if (options_.policy.existing_rows == ExistingRows::Fail && !existing.is_empty())
     throw PermanentFailure("it has rows that no mirror of " + source.database +
                            " on this source server has written; to delete them, set 'sink.existing-rows' = 'replace'");
+  if (!existing.source()) return;
+  warn(sink_, "the table " + mirrored_name(source) + " is taken over from a mirror of another database, which can no longer write to it");
 }
 
 void MirrorNamespace::rename(const databases::SchemaEvent& event) {

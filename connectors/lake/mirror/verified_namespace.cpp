@@ -63,6 +63,7 @@ class VerifiedNamespace final : public databases::VerifiedTarget {
   }
 
   std::unique_ptr<databases::ComparedRows> rows_of(const SourceTable& table) override;
+  bool has_truncated_rows(const SourceTable& table) override { return tables_.at(table.id).has_truncated_rows; }
   std::uint64_t take_transferred_bytes() override { return std::exchange(transferred_bytes_, 0); }
 
   /// Passes the rows with the source's columns and texts.
@@ -106,6 +107,7 @@ class VerifiedNamespace final : public databases::VerifiedTarget {
   struct PinnedTable {
     SourceTable source;
     VersionId snapshot = kNoVersion;
+    bool has_truncated_rows = false;
   };
 
   static Properties properties_in(const MetadataPtr& metadata) {
@@ -121,7 +123,8 @@ class VerifiedNamespace final : public databases::VerifiedTarget {
       const std::optional<SourceTable> source = source_in(properties);
       if (!source || mirrored_name(source->definition) != name || keyword_property(properties, kMirrorKeeps) == "table") continue;
       const Json& snapshot = member(metadata->fields, "current-snapshot-id");
-      tables_[source->id] = {*source, snapshot.is_number_integer() ? snapshot.get<VersionId>() : kNoVersion};
+      tables_[source->id] = {*source, snapshot.is_number_integer() ? snapshot.get<VersionId>() : kNoVersion,
+                             properties.contains(kMirrorTruncated)};
     }
   }
 

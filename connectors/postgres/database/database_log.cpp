@@ -89,7 +89,8 @@ void DatabaseLog::begin(const Transaction& transaction) {
 
 void DatabaseLog::check_tables() {
   constexpr const char* kTables =
-      "(SELECT count(*) || ' ' || sum(xmin::text::bigint) FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence <> 't')";
+      "(SELECT count(*) || ' ' || sum(xmin::text::bigint) FROM (SELECT xmin FROM pg_class WHERE relkind IN ('r', 'p') AND "
+      "relpersistence <> 't' UNION ALL SELECT xmin FROM pg_namespace WHERE nspname !~ '^pg_') named)";
   if (!probe_.has_changed(queries(), kTables)) return;
   hand_on({{0, CaptureStep::CopyResumes{}}});
   add_check();
@@ -126,12 +127,19 @@ void DatabaseLog::update_consistency() {
     hand_on({{0, CaptureStep::CopyEnds{}}});
 }
 
-void DatabaseLog::describe(std::size_t /*index*/, const LogMessage& columns) { describe_other(columns); }
+void DatabaseLog::describe(std::size_t /*index*/, const LogMessage& columns) { remember(columns); }
 
 /// The server describes a table only once, which may be before the catalog shows it.
 void DatabaseLog::describe_other(const LogMessage& columns) {
+  remember(columns);
+  if (parts_.catalog.selects(columns.schema, columns.name))
+    tables_.names().note_unknown_table(columns.tables.at(0), {columns.schema, columns.name});
+}
+
+void DatabaseLog::remember(const LogMessage& columns) {
   LoggedTable& table = logged_[columns.tables.at(0)];
   table.columns = columns.columns;
+  table.name = {columns.schema, columns.name};
   table.bound.clear();
 }
 
@@ -141,6 +149,18 @@ void DatabaseLog::take_partition(std::size_t index, const LogMessage& columns, c
   const CaptureProgress& table = progress(index);
   if (!table.begun() || !table.shape.partitioned || transaction.lsn < table.place.lsn || table.shape.leaf(partition) != nullptr) return;
   hand_on({{index, CaptureStep::NewPartition{transaction.xid, partition}}});
+}
+
+/// The probe has seen this transaction, so the latest check has the rename. Earlier ones may lack it, and would undo it.
+void DatabaseLog::follow_name(std::size_t index, const TableNames::Name& name) {
+  if (name == TableNames::Name::of(databases::unpack_definition(progress(index).definition))) return;
+  if (pending_.empty()) add_check();
+  pending_.back().is_awaited = std::ranges::any_of(pending_, &PendingCheck::is_awaited);
+  pending_.erase(pending_.begin(), pending_.end() - 1);
+  const SourceTables& later = pending_.back().state.tables;
+  // A table that is not selected under this name, but is under a later one, needs the change.
+  if (parts_.catalog.selects(name.schema, name.name)) tables_.names().follow_log(index, name, later);
+  else if (!later.contains(progress(index).table)) tables_.names().drop(index);
 }
 
 void DatabaseLog::bind(std::size_t index) {
@@ -247,8 +267,17 @@ void DatabaseLog::decode(std::size_t index, const LogMessage& change, const Tran
   LoggedTable& table = logged(index);
   table.place = {transaction.lsn, table.place.lsn == transaction.lsn ? table.place.steps + 1 : 1};
   if (table.place <= progress(index).place || progress(index).definition.empty()) return;
+  if (const auto name = std::exchange(table.name, std::nullopt)) {
+    const SlotProgress& all = session().progress();
+    const std::uint32_t number = all[index].table;
+    follow_name(index, *name);
+    index = static_cast<std::size_t>(std::ranges::find(all, number, &CaptureProgress::table) - all.begin());
+    if (index == all.size()) return;
+  }
   if (table.bound != progress(index).definition) bind(index);
-  const PostgresAction action = change.kind == LogMessage::Kind::Truncate ? PostgresAction::Truncate : PostgresAction::Update;
+  const PostgresAction action = change.kind == LogMessage::Kind::Truncate ? PostgresAction::Truncate
+                                : change.kind == LogMessage::Kind::Insert ? PostgresAction::Insert
+                                                                          : PostgresAction::Update;
   Captured captured{.step = {index, CaptureStep::Logged{table.place, transaction, action}}, .change = record_of(index, change)};
   if (captured.change) captured.change->committed = transaction.committed;
   hand_on(std::move(captured));

@@ -45,7 +45,8 @@ class DatabaseLog final : public LogReader {
  private:
   struct LoggedTable {
     std::vector<LoggedColumn> columns;
-    std::string bound;  // the packed definition for which the next three were computed
+    std::optional<TableNames::Name> name;  // until the next change has been decoded
+    std::string bound;                     // the packed definition for which the next three were computed
     databases::TableDefinition definition;
     Text id;
     std::vector<std::size_t> key;  // among `columns`; empty if they do not identify a row
@@ -68,11 +69,13 @@ class DatabaseLog final : public LogReader {
   void reach(Lsn lsn) override;
   void begin(const Transaction& transaction) override;
 
+  void remember(const LogMessage& columns);
   void add_check();
   void check_tables();
 
   const CaptureProgress& progress(std::size_t index) const { return session().progress()[index]; }
   LoggedTable& logged(std::size_t index) { return logged_[progress(index).table]; }
+  void follow_name(std::size_t index, const TableNames::Name& name);
   void bind(std::size_t index);
   void allow_nulls(std::size_t index, const LogMessage& change);
   bool is_applicable(std::size_t index, const LogMessage& change);

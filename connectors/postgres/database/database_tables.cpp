@@ -3,6 +3,19 @@
 #include <algorithm>
 
 namespace weir::postgres {
+namespace {
+
+/// Compares two packed definitions, except for the table's name.
+bool has_same_columns(const std::string& one, const std::string& other) {
+  if (one == other || one.empty() || other.empty()) return one == other;
+  const databases::TableDefinition named = databases::unpack_definition(other);
+  databases::TableDefinition renamed = databases::unpack_definition(one);
+  renamed.schema = named.schema;
+  renamed.name = named.name;
+  return databases::pack_definition(renamed) == other;
+}
+
+}  // namespace
 
 std::string table_name_of(const CaptureProgress& table) {
   return table.definition.empty() ? table.name : databases::unpack_definition(table.definition).id();
@@ -19,9 +32,11 @@ void DatabaseTables::follow(const Connect& server, const CatalogState& state, co
   std::set<std::uint32_t> running;  // the tables that need nothing but their schema changes
   for (const CaptureProgress& table : progress()) {
     const auto old = before.find(table.table);
-    const bool is_same = old != before.end() && old->second.definition == table.definition && (table.begun() || !old->second.is_begun);
+    const bool is_same =
+        old != before.end() && has_same_columns(old->second.definition, table.definition) && (table.begun() || !old->second.is_begun);
     if (!table.definition.empty() && !is_same) redefined.insert(table.table);
   }
+  names_.follow_catalog(state.tables);
   schema_.follow_catalog(server, state.tables, redefined);
   for (const CaptureProgress& table : progress()) {
     if (table.begun() && !state.faults.contains(table.table)) running.insert(table.table);

@@ -22,8 +22,9 @@ class DatabaseTables {
   using HandOn = std::function<void(Captured)>;
 
   DatabaseTables(const CaptureSession& session, const MirrorSourceOptions& options, const HandOn& hand_on)
-      : session_(session), hand_on_(hand_on), schema_(session, options, hand_on) {}
+      : session_(session), hand_on_(hand_on), names_(session, hand_on), schema_(session, options, hand_on) {}
 
+  TableNames& names() { return names_; }
   SchemaChanges& schema() { return schema_; }
   EmittedTables emitted() const;
   /// The log must have been read up to that state. `before` are the tables when it was read. The state may be too old for one that the log
@@ -46,6 +47,7 @@ class DatabaseTables {
 
   const CaptureSession& session_;
   const HandOn hand_on_;
+  TableNames names_;
   SchemaChanges schema_;
   std::map<std::uint32_t, std::chrono::steady_clock::time_point> refused_until_;
 };

@@ -151,8 +151,6 @@ void SchemaChanges::follow_log(std::size_t index, std::vector<databases::ColumnD
 }
 
 void SchemaChanges::follow_catalog(const Connect& server, const SourceTables& tables, const std::set<std::uint32_t>& redefined) {
-  follow_drops(tables);
-  follow_renames(tables);
   for (std::size_t index = kFirstTable; index < session_.progress().size(); ++index) {
     const SourceTablePtr& now = tables.at(progress(index).table);
     // A table that is being dropped or renamed looks unpublished, and the next check decides.
@@ -180,45 +178,6 @@ void SchemaChanges::delete_lost_partitions(Connection& server, std::size_t index
               .change = DatabaseChange{DatabaseAction::Truncate, definition(index).id(), rows.packed(), kSomeRows}});
   }
   hand_on_({{index, CaptureStep::PartitionsDeleted{std::make_shared<const TableShape>(now.shape)}}});
-}
-
-void SchemaChanges::follow_drops(const SourceTables& tables) {
-  for (std::size_t index = session_.progress().size(); index-- > kFirstTable;) {
-    if (tables.contains(progress(index).table)) continue;
-    Captured removed{{index, CaptureStep::Removed{}}};
-    if (!progress(index).definition.empty()) removed.change = DatabaseChange{DatabaseAction::Drop, definition(index).id()};
-    hand_on_(std::move(removed));
-  }
-}
-
-/// A table is renamed once its new name is free.
-void SchemaChanges::follow_renames(const SourceTables& tables) {
-  const auto wanted = [&](std::size_t index) -> const databases::TableDefinition& { return tables.at(progress(index).table)->definition; };
-  std::map<std::string, std::size_t> pending;  // by current ID
-  for (std::size_t index = kFirstTable; index < session_.progress().size(); ++index) {
-    if (!progress(index).definition.empty() && definition(index).id() != wanted(index).id()) pending[definition(index).id()] = index;
-  }
-  while (!pending.empty()) {
-    const auto next = std::ranges::find_if(pending, [&](const auto& table) { return !pending.contains(wanted(table.second).id()); });
-    if (next != pending.end()) {
-      rename(next->second, wanted(next->second).schema, wanted(next->second).name);
-      pending.erase(next);
-      continue;
-    }
-    const std::size_t index = pending.extract(pending.begin()).mapped();
-    rename(index, definition(index).schema, kSwapPrefix + std::to_string(progress(index).table));
-    pending[definition(index).id()] = index;
-  }
-}
-
-void SchemaChanges::rename(std::size_t index, const std::string& schema, const std::string& name) {
-  databases::TableDefinition renamed = definition(index);
-  const std::string old_id = renamed.id();
-  renamed.schema = schema;
-  renamed.name = name;
-  const std::string packed = databases::pack_definition(renamed);
-  hand_on_({.step = {index, CaptureStep::Defined{packed}},
-            .change = DatabaseChange{.action = DatabaseAction::Rename, .table = old_id, .after = packed}});
 }
 
 }  // namespace weir::postgres

@@ -6,15 +6,9 @@
 #include <set>
 
 #include <weir/connectors/source_options.hpp>
-#include <weir/postgres/capture_session.hpp>
-#include <weir/postgres/source_catalog.hpp>
+#include <weir/postgres/table_names.hpp>
 
 namespace weir::postgres {
-
-/// The first entry of the progress is no table. It holds the position in the log, even while no table has one.
-inline constexpr std::size_t kFirstTable = 1;
-/// Followed by its OID, the temporary name of a table that exchanges its name with another.
-inline constexpr const char* kSwapPrefix = "weir_swap_";
 
 class SchemaChanges {
  public:
@@ -22,8 +16,8 @@ class SchemaChanges {
   SchemaChanges(const CaptureSession& session, const MirrorSourceOptions& options, std::function<void(Captured)> hand_on)
       : session_(session), deletes_partitions_(options.deletes_partitions), hand_on_(std::move(hand_on)) {}
 
-  /// Emits the drops, renames and alterations that a state of the catalog shows. The log must have been read up to that state. The tables
-  /// that were redefined since the state was read keep their columns.
+  /// Emits the alterations that a state of the catalog shows, after TableNames has followed it. The tables that were redefined since the
+  /// state was read keep their columns.
   void follow_catalog(const Connect& server, const SourceTables& tables, const std::set<std::uint32_t>& redefined);
   /// Emits the definition for the changes that follow. `logged` has names and types; `now` is null if the catalog lacks the table.
   void follow_log(std::size_t index, std::vector<databases::ColumnDefinition> logged, const SourceTable* now);
@@ -37,9 +31,6 @@ class SchemaChanges {
   databases::TableDefinition definition(std::size_t index) const { return databases::unpack_definition(progress(index).definition); }
 
   void delete_lost_partitions(Connection& server, std::size_t index, const SourceTable& now);
-  void follow_drops(const SourceTables& tables);
-  void follow_renames(const SourceTables& tables);
-  void rename(std::size_t index, const std::string& schema, const std::string& name);
   void alter(std::size_t index, const databases::TableDefinition& altered);
 
   const CaptureSession& session_;

@@ -111,7 +111,7 @@ SourceTables SourceCatalog::read_in_snapshot(Connection& server, const std::stri
   std::optional<PublishedTables> published;
   if (!publishes_schemas_) publishes_schemas_ = server.value("SELECT to_regclass('pg_catalog.pg_publication_namespace')").has_value();
   for (const Tuple& listed : server.run(listing_query(*publishes_schemas_) + " AND " + condition)) {
-    if (!databases::is_selected(filter_, listed.at(1).value_or(""), listed.at(2).value_or(""))) continue;
+    if (!selects(listed.at(1).value_or(""), listed.at(2).value_or(""))) continue;
     const auto number = static_cast<std::uint32_t>(std::stoul(listed.at(0).value_or("0")));
     SourceTablePtr& table = known_[number];
     // The version does not cover partitions.

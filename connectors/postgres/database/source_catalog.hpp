@@ -35,6 +35,7 @@ class SourceCatalog {
   SourceTables read(Connection& server, const std::string& condition = "true");
   /// Null if the table was dropped, or is no longer selected.
   SourceTablePtr find(Connection& server, std::uint32_t table);
+  bool selects(std::string_view schema, std::string_view name) const { return databases::is_selected(filter_, schema, name); }
 
   const databases::ColumnType& type_of(Connection& server, std::uint64_t logged_type);
 

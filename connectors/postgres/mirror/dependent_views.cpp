@@ -36,7 +36,8 @@ constexpr const char* kViewStatements = R"(
   UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE ev_class = v.oid AND rulename <> '_RETURN'
   UNION ALL SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgrelid = v.oid AND NOT tgisinternal
   UNION ALL SELECT format('ALTER %s %s OWNER TO %s', v.kind, v.name, v.relowner::regrole)
-  UNION ALL SELECT 'REFRESH MATERIALIZED VIEW ' || v.name WHERE v.kind <> 'VIEW' AND v.relispopulated)";
+  UNION ALL SELECT format('SELECT set_config(''weir.refreshes'', concat(current_setting(''weir.refreshes'', true), %L), true)',
+    'REFRESH MATERIALIZED VIEW ' || v.name || '; ') WHERE v.kind <> 'VIEW' AND v.relispopulated)";
 
 /// Runs the statement `s`, one of those above, and names it in an error.
 constexpr const char* kCreateView = R"(
@@ -54,6 +55,12 @@ std::string with_recreated_views(const std::string& table, const std::string& st
                             " LOOP drops := format('DROP %s %s', v.kind, v.name) || drops; creations := creations || ARRAY(" +
                             kViewStatements + "); END LOOP; FOREACH s IN ARRAY coalesce(drops, '{}') LOOP EXECUTE s; END LOOP; " +
                             execution + "FOREACH s IN ARRAY coalesce(creations, '{}') LOOP " + kCreateView + " END LOOP; END");
+}
+
+std::string refresh_of_recreated_views() {
+  return "DO " +
+         quote_text(
+             "BEGIN EXECUTE coalesce(current_setting('weir.refreshes', true), ''); PERFORM set_config('weir.refreshes', '', true); END");
 }
 
 std::string drop_unless_viewed(const std::string& table, const std::string& column, const std::string& unused) {

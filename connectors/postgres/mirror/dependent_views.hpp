@@ -10,6 +10,9 @@ namespace weir::postgres {
 /// indexes, rules and triggers.
 std::string with_recreated_views(const std::string& table, const std::string& statement);
 
+/// Fills the materialized views that such statements have created again in this transaction. Run it when their table has its rows.
+std::string refresh_of_recreated_views();
+
 /// Drops a column. If views read it, the column is emptied and gets the name `unused` instead.
 std::string drop_unless_viewed(const std::string& table, const std::string& column, const std::string& unused);
 

@@ -4,6 +4,7 @@
 #include <weir/connectors/database_mirror.hpp>
 #include <weir/encoding/percent.hpp>
 #include <weir/postgres/checksum_reader.hpp>
+#include <weir/postgres/dependent_views.hpp>
 #include <weir/postgres/mirror_dialect.hpp>
 #include <weir/postgres/table_session.hpp>
 #include <weir/postgres/table_writer.hpp>
@@ -48,7 +49,7 @@ class MirrorDatabase final : public databases::TargetDatabase {
         sink_(context.sink) {
     server_.expect_answers_within(Duration(60'000), [] { return true; });  // DDL may take hours; keepalive detects a lost machine
     properties_ = {server_.title(), server_.value(databases::server_identity_query(databases::Product::Postgres)).value_or(""),
-                   server_.value("SELECT current_database()").value_or(""), "weir_mirror", true};
+                   server_.value("SELECT current_database()").value_or(""), "weir_mirror"};
     // All sessions share the server's lock table, so the mirror takes at most half of it.
     properties_.most_locks = std::stoul(server_
                                             .value("SELECT current_setting('max_locks_per_transaction')::bigint * (current_setting("
@@ -140,7 +141,26 @@ class MirrorDatabase final : public databases::TargetDatabase {
       const databases::SchemaVersion table = next->table;
       std::string texts;
       for (; next != statements.end() && next->table == table; ++next) texts += next->text + "; ";
-      databases::attribute_faults(table, [&] { run(texts); });
+      databases::attribute_faults(table, [&] { run(texts + refresh_of_recreated_views()); });
+    }
+  }
+
+  /// A replica does not check constraints that can be deferred.
+  std::optional<databases::ConstraintViolation> check_deferred_constraints() override {
+    if (role_ == "replica") return std::nullopt;
+    try {
+      server_.run("SAVEPOINT weir_constraints; SET CONSTRAINTS ALL IMMEDIATE");
+      return std::nullopt;
+    } catch (const ServerRefusal& refusal) {
+      const ServerReport& report = refusal.report();
+      server_.go_on();
+      server_.run("ROLLBACK TO weir_constraints");
+      databases::ConstraintViolation violation{refusal.what(), {{report.schema, report.table}}};
+      for (const Tuple& parent : run("SELECT nspname, relname FROM pg_constraint JOIN pg_class c ON c.oid = confrelid JOIN pg_namespace n "
+                                     "ON n.oid = relnamespace WHERE conname = " +
+                                     quote_text(report.constraint) + " AND conrelid = " + oid_of(violation.tables.front())))
+        violation.tables.push_back({parent[0].value(), parent[1].value()});
+      return violation;
     }
   }
 

@@ -4,6 +4,7 @@
 import unittest
 
 from effort import effort, long_only
+from harness import printed_by
 from iceberg_mirrors import IcebergMirrorTest
 from mirrors import Bank
 
@@ -21,7 +22,8 @@ class Tables(IcebergMirrorTest):
         self.mirror_with_admin(self.options, "--resume")
 
     def letters(self):
-        return self.query(f"SELECT table_name, action, row_text FROM weir_mirror_dead_letters_{self.source.name}", None)
+        tables = [name for name in self.first_column("SHOW TABLES") if name.startswith(f"weir_mirror_dead_letters_{self.source.name}_")]
+        return sorted(row for name in tables for row in self.query(f"SELECT table_name, action, row_text FROM {name}", None))
 
     def test_a_pause_an_approval_and_a_bad_row_stop_only_their_tables(self):
         tables = """CREATE TABLE a (id int PRIMARY KEY, d date); INSERT INTO a VALUES (1, NULL); CREATE TABLE b LIKE a;
@@ -44,6 +46,20 @@ class Tables(IcebergMirrorTest):
         self.expect(self.letters, [])
         self.assertEqual([self.query(f"SELECT id FROM {name}") for name in self.lake_tables() if name.startswith("b_old_")], [["1"]])
         self.expect_health(None)
+
+    @long_only
+    def test_two_mirrors_of_one_database_keep_their_own_dead_letters(self):
+        self.start_source("mysql")
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY, d date); CREATE TABLE b LIKE a; INSERT INTO a VALUES (1, '0000-00-00')")
+        self.source.run("INSERT INTO b VALUES (2, '0000-00-00')")
+        self.mirror(tables="TABLE 'a'")
+        self.wait_for(self.process, lambda: "are set aside" in printed_by(self.process), "the first letter")
+        (self.folder / "b.sql").write_text(self.statement(tables="TABLE 'b'"))
+        self.start("sql", "b.sql", "--state-dir", "other")
+        letters = ['a|copy|{"id":"1","d":"0000-00-00"}', 'b|copy|{"id":"2","d":"0000-00-00"}']
+        self.expect(self.letters, letters)
+        self.source.run("DELETE FROM a")
+        self.expect(self.letters, letters[1:])
 
     def test_verify_finds_and_repairs_differences(self):
         tables = """CREATE TABLE a (id int PRIMARY KEY, n int); INSERT INTO a VALUES (1, 1), (2, 2), (3, 3);
@@ -71,7 +87,7 @@ class Tables(IcebergMirrorTest):
             self.catch_up()
             self.expect(lambda: {table["state"] for table in self.tables().values()}, {"following"})
             self.ask("mirror", "pause", "t0")
-            self.assertEqual(self.verify(), {"t0": "it is held, is being copied, or was dropped"})
+            self.assertEqual(self.verify(), {"t0": "it is paused, held, skipped or being copied, or was dropped"})
 
     @long_only
     def test_a_corrected_row_never_loses_its_large_value(self):

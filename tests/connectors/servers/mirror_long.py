@@ -431,10 +431,89 @@ class Kafka(MirrorTest):
         self.source.run("UPDATE c SET s = '' WHERE id = 1; UPDATE d SET s = ''")
         self.catch_up()
         self.assertEqual([keys(table) for table in "abcd"], [[], [1], [2, 1], []])
+        self.broker.configure(f"{self.source.name}.d", "max.message.bytes=100000")
         self.weir("mirror", "1", "resume", "a", "d")
         self.weir("set", "1", "schema-change-behavior=evolve")
-        self.expect(lambda: [keys(table) for table in "abcd"], [[1, 2], [1, 2], [2, 1], [1]])
+        self.expect(lambda: [keys(table) for table in "abcd"], [[1, 2], [1, 2], [2, 1], [1, 1]])
         self.expect_health(None)
+
+    def start_with_small_messages(self):
+        self.source = Session("mysql").create()
+        self.source.run("""CREATE TABLE pairs (name varchar(10), id int, n int, PRIMARY KEY (name, id));
+            INSERT INTO pairs VALUES ('mark', -1, 0); CREATE TABLE t (id int PRIMARY KEY, s longtext)""")
+        limit = "'topic.config.max.message.bytes' = '10000', 'properties.compression.type' = 'none'"
+        self.submit(self.statement(f", 'topic.partitions' = '1', {limit}"))
+        self.catch_up()
+
+    def ids(self):
+        return [json.loads(key)["id"] for key in self.messages("t", "%k")]
+
+    def test_a_topic_that_refuses_messages_later_gets_all_of_them_in_order(self):
+        self.start_with_small_messages()
+        written = 0
+
+        def write(large_bytes=0):
+            nonlocal written
+            sizes = [0] * self.chance.randint(1, 40)
+            sizes[self.chance.randrange(len(sizes))] = large_bytes
+            self.source.run(";".join(f"INSERT INTO t VALUES ({written + i}, REPEAT('x', {size}))" for i, size in enumerate(sizes)))
+            written += len(sizes)
+
+        faults = [self.kill_worker, self.catch_up, lambda: self.ask("mirror", "resume", "t"), lambda: None]
+        for limit in 30000, 50000, 70000:
+            write(limit - 10000)
+            for _ in range(4):
+                self.chance.choice(faults)()
+                write()
+            self.expect_state("t", "held", "too large")
+            self.broker.configure(f"{self.source.name}.t", f"max.message.bytes={limit}")
+            for _ in range(4):
+                self.chance.choice(faults)()
+                write()
+            self.expect(self.ids, list(range(written)))
+            self.expect_state("t", "following")
+
+    def test_a_copy_or_an_overflow_discards_the_messages_that_a_topic_refuses(self):
+        self.start_with_small_messages()
+        self.source.run("INSERT INTO t VALUES (1, REPEAT('x', 20000)); UPDATE t SET s = ''")
+        self.expect_state("t", "held", "its messages are kept")
+        self.ask("mirror", "copy", "t")
+        self.expect(self.ids, [1])
+        self.source.run(";".join(f"INSERT INTO t VALUES ({i}, REPEAT('x', 900000))" for i in range(2, 90)) + "; DELETE FROM t WHERE id > 1")
+        self.expect_state("t", "held", "resuming it copies it again")
+        self.catch_up()
+        self.ask("mirror", "resume", "t")
+        self.expect(self.ids, [1, 1])
+        self.expect_health(None)
+
+    def test_a_change_of_a_postgres_table_has_the_name_that_the_table_had_then(self):
+        self.source = Session("postgres").create()
+        self.source.run("CREATE SCHEMA s;" + "".join(f"CREATE TABLE s.{name} (id int PRIMARY KEY);" for name in "abc"))
+        self.source.run("INSERT INTO s.a VALUES (0)")
+        statement = self.statement(", 'topic.partitions' = '1'", "ALL TABLES EXCLUDING TABLE 'gone'")
+        self.process = self.run_on(statement, 1)
+        wanted = {"s.a": ["0"], "s.b": [], "s.c": [], "s.d": []}
+
+        def read():
+            return {name: [key[6:-1] for key in self.messages(name, "%k")] for name in wanted}
+
+        self.expect(read, wanted)
+        self.kill(self.process)
+        rename = "ALTER TABLE s.{} RENAME TO {};".format
+        self.source.run(f"""{rename("a", "d")} INSERT INTO s.d VALUES (1); {rename("d", "a")} INSERT INTO s.a VALUES (2);
+            BEGIN; {rename("a", "x")} {rename("b", "a")} {rename("x", "b")} INSERT INTO s.a VALUES (3); INSERT INTO s.b VALUES (4); COMMIT;
+            DROP TABLE s.a; {rename("c", "a")} INSERT INTO s.a VALUES (5)""")
+        self.process = self.run_on(statement, 1, "--resume")
+        wanted |= {"s.a": ["0", "2", "3", "5"], "s.b": ["4"], "s.d": ["1"]}
+        self.expect(read, wanted)
+        self.source.run(f"""BEGIN; {rename("b", "gone")} INSERT INTO s.gone VALUES (6);
+            {rename("a", "c")} INSERT INTO s.c VALUES (7); {rename("c", "a")} COMMIT""")
+        self.expect(read, wanted | {"s.c": ["7"]})
+        self.source.run("CREATE TABLE s.b (id int PRIMARY KEY); INSERT INTO s.b VALUES (8)")
+        self.expect(lambda: read()["s.b"], ["4", "8"])
+        self.source.run(f"""BEGIN; {rename("a", "d")} {rename("b", "a")} INSERT INTO s.a VALUES (9); INSERT INTO s.d VALUES (10);
+            DROP TABLE s.d; COMMIT""")
+        self.wait_for(self.process, lambda: "the last changes of table 's.d' are not mirrored" in printed_by(self.process), "the warning")
 
 
 class Programs(MirrorTest):

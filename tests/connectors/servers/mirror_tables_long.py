@@ -2,11 +2,13 @@
 """The states of a mirror's tables in all directions, changes that the log does not show, many tables, and random changes."""
 
 import os
+import re
 import unittest
 
 import mirror_tables_test
 from harness import printed_by
 from mirrors import MirrorTest, Session
+from servers import PASSWORD
 
 
 class MySqlToMySql(mirror_tables_test.Tables):
@@ -81,6 +83,8 @@ class UnloggedChanges(MirrorTest):
             "postgres",
             "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (0)",
             "BEGIN; ALTER TABLE t SET UNLOGGED; INSERT INTO t SELECT generate_series(1, 99); ALTER TABLE t SET LOGGED; COMMIT",
+            """BEGIN; TRUNCATE t; ALTER TABLE t SET UNLOGGED; INSERT INTO t SELECT generate_series(1, 9); ALTER TABLE t SET LOGGED;
+            INSERT INTO t VALUES (10); COMMIT""",
         )
 
     def test_changes_of_enums_and_composite_types(self):
@@ -120,6 +124,98 @@ class UnloggedChanges(MirrorTest):
         self.assertEqual(self.target.run("TABLE weir_mirror_dead_letters"), [])
 
 
+class Cascades(MirrorTest):
+    CHILD = "CREATE TABLE child (id int PRIMARY KEY, p int, FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE ON UPDATE CASCADE)"
+
+    def begin(self, statements=""):
+        self.between("mysql", "postgres")
+        self.source.run(f"""CREATE TABLE pairs (name varchar(10), id int, n int, PRIMARY KEY (name, id));
+            CREATE TABLE parent (id int PRIMARY KEY, n int); INSERT INTO parent VALUES (1, 1), (2, 2); {statements or "DO 0"}""")
+        self.mirror_with_admin()
+        self.expect_equal()
+
+    def pause_parent(self):
+        self.ask("mirror", "pause", "parent")
+        self.expect_state("parent", "paused")
+
+    def test_a_child_that_is_created_while_its_parent_is_paused_waits_for_it(self):
+        self.begin("CREATE TABLE other (id int PRIMARY KEY)")
+        self.pause_parent()
+        self.source.run(f"DELETE FROM parent; INSERT INTO parent VALUES (1, 3); {self.CHILD}; INSERT INTO child VALUES (1, 1)")
+        self.catch_up()
+        self.ask("mirror", "resume", "other")  # which also retries the tables that are held by a link
+        self.catch_up()
+        self.ask("mirror", "resume", "parent")
+        self.expect_equal()
+
+    def test_a_copy_of_a_paused_parent_does_not_lose_its_cascades(self):
+        self.begin(f"{self.CHILD}; INSERT INTO child VALUES (1, 1), (2, 2)")
+        self.pause_parent()
+        self.source.run("DELETE FROM parent WHERE id = 1")
+        self.catch_up()
+        self.ask("mirror", "copy", "parent")
+        self.expect_equal()
+
+    def test_a_refused_update_of_a_key_still_cascades(self):
+        self.begin(f"{self.CHILD}; INSERT INTO child VALUES (1, 1), (2, 2)")
+        self.target.run("ALTER TABLE parent ADD CHECK (n < 9); ALTER TABLE child ADD CHECK (p < 9)")
+        self.source.run("UPDATE parent SET id = 3, n = 99 WHERE id = 1; UPDATE parent SET n = 3 WHERE id = 3")
+        self.expect_equal()
+        self.source.run("UPDATE parent SET id = 99 WHERE id = 2")
+        self.expect(lambda: self.tables()["parent"].get("dead_letters"), 1)
+
+
+class TargetObjects(MirrorTest):
+    def test_a_materialized_view_has_its_rows_after_a_change_of_type(self):
+        self.between("postgres", "postgres")
+        self.source.run("CREATE TABLE t (id int PRIMARY KEY, j json); INSERT INTO t VALUES (1, '[1,2]')")
+        self.mirror()
+        self.expect_equal()
+        self.target.run("CREATE MATERIALIZED VIEW m AS SELECT id, j::text FROM t; CREATE MATERIALIZED VIEW n AS TABLE m")
+        self.source.run("ALTER TABLE t ALTER j TYPE jsonb")
+        self.expect_rows("TABLE n", "1|[1, 2]")
+
+    def test_a_deferred_foreign_key_holds_only_the_table_that_would_violate_it(self):
+        self.between("postgres", "postgres")
+        self.target.create().run(f"""CREATE ROLE {self.target.name} LOGIN PASSWORD '{PASSWORD}';
+            ALTER DATABASE {self.target.name} OWNER TO {self.target.name}""")
+        self.source.run("""CREATE TABLE pairs (name varchar(10), id int, n int, PRIMARY KEY (name, id));
+            CREATE TABLE parent (id int PRIMARY KEY); CREATE TABLE child (LIKE parent INCLUDING ALL);
+            INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1)""")
+        catalog = self.target.catalog
+        self.target.catalog = lambda name: catalog(name).replace("'weir'", f"'{self.target.name}'")
+        self.mirror_with_admin()
+        self.expect_equal()
+        self.target.run("ALTER TABLE child ADD FOREIGN KEY (id) REFERENCES parent DEFERRABLE")
+        for paused, other, change in ("parent", "child", "INSERT INTO {} VALUES (2)"), ("child", "parent", "DELETE FROM {} WHERE id = 1"):
+            self.ask("mirror", "pause", paused)
+            self.expect_state(paused, "paused")
+            self.source.run(f"{change.format(paused)}; {change.format(other)}")
+            self.catch_up()
+            self.expect_state(other, "held", "foreign key")
+            self.ask("mirror", "resume", paused)
+            self.expect_equal()
+
+
+class Grants(MirrorTest):
+    def test_one_check_lists_all_problems_and_a_later_grant_starts_a_copy(self):
+        self.between("mysql", "postgres")
+        name = self.source.name
+        self.source.run(f"""CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b LIKE a; INSERT INTO b VALUES (1);
+            CREATE USER {name} IDENTIFIED BY '{PASSWORD}'; GRANT SELECT ON a TO {name}; GRANT INSERT ON b TO {name}""")
+        catalog = self.source.catalog
+        self.source.catalog = lambda alias: re.sub(r"('username' = )'\w+'", rf"\1'{name}'", catalog(alias)).replace("'shop'", f"'{name}'")
+        self.mirror()
+        self.expect_failure("for 2 reasons")
+        self.source.run(f"GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {name}")
+        self.mirror_with_admin("'table-errors' = 'hold'", "--start-over")
+        self.source.run("INSERT INTO b VALUES (2); INSERT INTO a VALUES (3)")
+        self.expect_rows("TABLE a", "3")
+        self.expect_state("b", "held")
+        self.source.run(f"GRANT SELECT ON b TO {name}")
+        self.expect_equal()
+
+
 class Scale(MirrorTest):
     def many_tables(self, source):
         self.between(source, "postgres")
@@ -138,6 +234,14 @@ class Scale(MirrorTest):
 
     def test_4000_tables_of_postgres(self):
         self.many_tables("postgres")
+
+    def test_many_differences_in_a_table_without_ranges(self):
+        self.between("postgres", "postgres")
+        self.source.run("CREATE TABLE t (k text PRIMARY KEY, n int); INSERT INTO t SELECT 'k' || i, i FROM generate_series(1, 300000) i")
+        self.mirror_with_admin()
+        self.expect_rows("SELECT count(*) FROM t", "300000")
+        self.target.run("UPDATE t SET n = 0 WHERE n % 200 = 0")
+        self.assertEqual(self.verify("--repair", "--rate", "10000000"), {"t": (1500, 1500)})
 
     def test_ten_differences_in_five_million_rows(self):
         self.between("postgres", "postgres")

@@ -158,6 +158,25 @@ class Tables(MirrorTest):
         self.expect_consistent(bank)
         self.expect_health(None)
 
+    @long_only
+    def test_a_copy_keeps_the_values_of_a_column_that_the_user_has_added(self):
+        self.begin()
+        self.target.run("ALTER TABLE a ADD mine int; UPDATE a SET mine = 7")
+        self.source.run("UPDATE a SET x = 5")
+        self.expect_rows("SELECT x, mine FROM a", "5|7")
+        self.target.run("UPDATE a SET x = 0")
+        self.ask("mirror", "copy", "a")
+        self.expect_rows("SELECT x, mine FROM a", "5|7")
+
+    @long_only
+    def test_a_repair_leaves_the_rows_that_the_policy_keeps(self):
+        self.begin("'sink.truncated-rows' = 'keep'")
+        self.source.run("TRUNCATE a; INSERT INTO a VALUES (2, 2, '')")
+        self.catch_up()
+        self.target.run("UPDATE a SET x = 0 WHERE id = 2")
+        self.assertEqual(self.verify("--repair"), {"a": (2, 1)})
+        self.assertEqual(self.target.run("SELECT id, x FROM a ORDER BY id"), ["1|2", "2|2"])
+
 
 class Sources(MirrorTest):
     def test_one_check_reports_all_problems_and_a_later_table_is_held(self):
