@@ -44,7 +44,7 @@ RefusedRows::RefusedRows(const std::string& place, BadRowOptions options, Operat
 void RefusedRows::add(RefusedRow row) {
   if (options_.count) options_.count->add(1);
   if (options_.rows != BadRows::Collect) return skipped_.skip(one_line(row));
-  skipped_.count();
+  if (!row.message.empty()) skipped_.count();  // otherwise it is not bad, but must not overtake a bad row
   collected_.push_back(std::move(row));
 }
 

@@ -1,9 +1,30 @@
 #include <weir/connectors/change_watch.hpp>
 
+#include <algorithm>
+
 #include <weir/base/parse_whole.hpp>
 #include <weir/connectors/comparable_text.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::databases {
+namespace {
+
+/// Without the differences that most collations ignore.
+std::string collated(std::string_view identity) {
+  std::string folded = ascii::lowercase(identity);
+  std::erase(folded, ' ');
+  return folded;
+}
+
+/// A target compares keys by their collation, so the deletion of 'ABC' would also remove a row 'abc' that has arrived meanwhile.
+std::unordered_set<std::string> collated_keys(const TableDefinition& table, const ChangeWatch::Identities& changed) {
+  std::unordered_set<std::string> keys;
+  if (std::ranges::all_of(table.key, [&](std::uint32_t column) { return table.columns[column].type.collation.empty(); })) return keys;
+  for (const std::string& identity : changed) keys.insert(collated(identity));
+  return keys;
+}
+
+}  // namespace
 
 void ChangeWatch::observe(const DatabaseChange& change) {
   constexpr std::size_t kMostBytes = 64 << 20;
@@ -28,9 +49,12 @@ void ChangeWatch::observe(const DatabaseChange& change) {
 void ChangeWatch::take_repairs(std::vector<DatabaseChange>& records) {
   if (!is_active_) return;
   const std::scoped_lock lock(mutex_);
+  std::map<const Watched*, std::unordered_set<std::string>> changed_keys;
   for (Repair& repair : std::exchange(repairs_, {})) {
     const Watched& table = tables_.at(std::string(repair.change.table.view()));
-    if (!table.is_disturbed && !table.changed.contains(repair.identity)) records.push_back(std::move(repair.change));
+    if (table.is_disturbed || table.changed.contains(repair.identity)) continue;
+    if (!changed_keys.contains(&table)) changed_keys[&table] = collated_keys(table.definition, table.changed);
+    if (!changed_keys[&table].contains(collated(repair.identity))) records.push_back(std::move(repair.change));
   }
 }
 
