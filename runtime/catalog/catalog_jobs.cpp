@@ -246,7 +246,7 @@ void CatalogJobs::await_input(std::uint64_t id, bool awaits_lag) {
   });
 }
 
-bool CatalogJobs::await_changes(std::uint64_t job) {
+bool CatalogJobs::await_changes(std::uint64_t job) try {
   int polls = 0;
   const auto is_idle = [&](const api::ChangeList& list) {
     ++polls;
@@ -255,6 +255,9 @@ bool CatalogJobs::await_changes(std::uint64_t job) {
   const auto list = await<api::ChangeList>(path_of_job(job) + "/changes", kLongestStatementWait, is_idle);
   if (polls == 1 && is_idle(list)) return false;
   if (is_abandoned()) throw Failure("the statement was cancelled", sqlstate::kQueryCanceled);
+  return true;
+} catch (const CatalogFailure& failure) {
+  if (failure.status() != http::kNotFound) throw;
   return true;
 }
 

@@ -95,7 +95,16 @@ void ViewChanges::apply(const ViewEdits& edits) {
   retry_while_overtaken([&] {
     jobs_.notices() = earlier;
     const DataflowChoices choices = choose(edits);
-    apply_first_possible(choices, edits);
+    try {
+      apply_first_possible(choices, edits);
+    } catch (const CatalogFailure& failure) {
+      const auto is_gone = [&](const CatalogLinks::Version& basis) {
+        return std::ranges::count(catalog_.job_links(), basis.job, &CatalogLinks::job) == 0;
+      };
+      if (failure.status() == http::kNotFound && !choices.shared.empty() && std::ranges::any_of(choices.shared.front().replaces, is_gone))
+        throw OvertakenChange();
+      throw;
+    }
     if (choices.ended_neighbor == 0) return;
     jobs_.notices().push_back("the view does not join job " + std::to_string(choices.ended_neighbor) + ", which is not running; " +
                               "after you have started that job, ALTER MATERIALIZED VIEW ... SET ('dataflow' = 'shared') moves it there");

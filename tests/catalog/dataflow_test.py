@@ -116,6 +116,23 @@ class Sharing(DataflowTest):
         self.assertIn("cannot be computed again", str(self.attempt("CREATE MATERIALIZED VIEW joined AS SELECT k, n FROM a, counted")))
         self.await_rows("TABLE joined", [[1, 1]])
 
+    @long_only
+    def test_a_view_that_is_dropped_during_a_merge_does_not_return(self):
+        for table in "tu":
+            self.create_table(table, "k INT")
+            self.write(table, {"k": 1})
+        self.sql("CREATE MATERIALIZED VIEW a AS TABLE t; CREATE MATERIALIZED VIEW b AS TABLE a")
+        for reads in range(0, 60, 6):  # each delays the DROP
+            self.sql("CREATE MATERIALIZED VIEW other AS TABLE u")
+            with ThreadPoolExecutor(1) as pool:
+                creation = pool.submit(self.attempt, "CREATE MATERIALIZED VIEW joined AS SELECT k FROM a JOIN other USING (k)")
+                for _ in range(reads):
+                    self.attempt("TABLE a")
+                dropped = self.attempt("DROP MATERIALIZED VIEW other")
+            self.assertNotIn("there is no job", str(creation.result()))
+            self.assertEqual("other" in self.names("MATERIALIZED VIEWS"), "error" in dropped, (dropped, creation.result()))
+            self.sql("DROP MATERIALIZED VIEW IF EXISTS other CASCADE")
+
     def test_a_name_means_its_view_rather_than_the_job_of_an_earlier_view(self):
         for table in "tu":
             self.create_table(table, "k INT")

@@ -122,7 +122,11 @@ void TablePlacement::fill(Claim& claim) {
   // Views on the table that supplied the rows would keep it from being dropped.
   const bool is_needed =
       !filled.is_hidden() && supplier != original_names_.end() && target_.database.additions_to(supplier->second) == Additions::Dependents;
-  ddl_.add((is_needed ? "DELETE FROM " : "DROP TABLE IF EXISTS ") + dialect_.quoted(filled.stored_as));
+  if (!is_needed) return ddl_.add("DROP TABLE IF EXISTS " + dialect_.quoted(filled.stored_as));
+  filled.id = std::max(schema_version_now(), target_.catalog.tables.rbegin()->first + 1);
+  filled.source.id = 0;
+  filled.keeps_data = filled.has_truncated_rows = false;
+  keep_emptied(target_.catalog.add(std::move(filled)));
 }
 
 /// For a table that is not live, or that has lost its name to another.

@@ -20,6 +20,15 @@ struct HeldTopic {
 };
 WEIR_LAZY_RECORD(HeldTopic, topic, reason, refused, later, discards_refused);
 
+/// The topic that a table had before a rename, for as long as it may have unpublished messages there.
+struct FormerTopic {
+  databases::SchemaVersion table = 0;  // the SourceTable::id
+  std::string topic;
+
+  friend auto operator<=>(const FormerTopic&, const FormerTopic&) = default;
+};
+WEIR_LAZY_RECORD(FormerTopic, table, topic);
+
 namespace {
 
 constexpr Duration kTopicRetry{10'000};  // as for the tables of a target database
@@ -32,7 +41,8 @@ class TopicKeeper final : public databases::TableKeeper {
       : parts_(parts),
         options_(std::move(options)),
         tables_(options_.tables(parts)),
-        held_(parts.context.state().list<HeldTopic>("held topics", ChunkKind::Union)) {
+        held_(parts.context.state().list<HeldTopic>("held topics", ChunkKind::Union)),
+        former_(parts.context.state().list<FormerTopic>("former topics", ChunkKind::Union)) {
     for (const HeldTopic& held : held_) {
       options_.halted->halt(held.topic);
       bytes_ += held.bytes();
@@ -45,7 +55,11 @@ class TopicKeeper final : public databases::TableKeeper {
     if (action == DatabaseAction::Resume) {
       for (auto& [topic, round] : rounds_) round.retry_at = {};
     } else if (action == DatabaseAction::Suspend) {
-      if (HeldTopic* held = find(topic_suffix(change.table.definition))) discard(*held);
+      discard_messages_of(change.table);
+    } else if (action == DatabaseAction::Rename && change.event->before) {
+      const FormerTopic former{change.table.id, topic_suffix(change.event->before->definition)};
+      if (std::ranges::count(former_, former) == 0) former_.push_back(former);
+      renamed_until_.reset();
     }
     tables_->take(change);
     relieve();
@@ -71,24 +85,19 @@ class TopicKeeper final : public databases::TableKeeper {
       has_changed = has_changed || step != Step::Waited;
       held = step == Step::Released ? held_.erase(held) : held + 1;
     }
+    forget_former_topics();
     return has_changed;
   }
 
   std::vector<api::MirrorTableInfo> tables() const override {
     std::vector<api::MirrorTableInfo> tables = tables_->tables();
     if (held_.empty()) return tables;
-    std::map<std::string, std::string> names;  // by topic
-    for (const databases::SourceTable* table : parts_.schema.tables()) names[topic_suffix(table->definition)] = table->definition.id();
+    const Writers writers = writers_by_topic();
     for (const HeldTopic& held : held_) {
       if (held.discards_refused) continue;
-      const std::string name = names.contains(held.topic) ? names.at(held.topic) : options_.prefix + held.topic;
-      const auto known = std::ranges::find(tables, name, &api::MirrorTableInfo::name);
-      api::MirrorTableInfo& table = known != tables.end() ? *known : tables.emplace_back(name);
-      if (table.state == api::table_state::kHeld && !table.backlog_bytes) continue;  // it needs a new copy anyway
-      table.backlog_bytes = table.backlog_bytes.value_or(0) + held.bytes();
-      if (table.state != api::table_state::kFollowing) continue;
-      table.state = api::table_state::kHeld;
-      table.reason = held.reason + "; its messages are kept, unless you copy or skip the table";
+      const auto [first, end] = writers.equal_range(held.topic);
+      if (first == end) tables.push_back({options_.prefix + held.topic, api::table_state::kHeld, held.reason, held.bytes()});
+      for (auto writer = first; writer != end; ++writer) show(held, writer->second->definition.id(), tables);
     }
     return tables;
   }
@@ -104,12 +113,60 @@ class TopicKeeper final : public databases::TableKeeper {
  private:
   enum class Step : std::uint8_t { Waited, Retried, Released };
 
+  using Writers = std::multimap<std::string, const databases::SourceTable*>;
+
   /// The latest attempt to publish messages of a held topic.
   struct Round {
     std::optional<std::uint64_t> end;  // the sink's position after them
     bool has_failed = true;
     ProcessingTime retry_at;
   };
+
+  static void show(const HeldTopic& held, const std::string& name, std::vector<api::MirrorTableInfo>& tables) {
+    const auto known = std::ranges::find(tables, name, &api::MirrorTableInfo::name);
+    api::MirrorTableInfo& table = known != tables.end() ? *known : tables.emplace_back(name);
+    if (table.state == api::table_state::kHeld && !table.backlog_bytes) return;  // it needs a new copy anyway
+    table.backlog_bytes = table.backlog_bytes.value_or(0) + held.bytes();
+    if (table.state != api::table_state::kFollowing) return;
+    table.state = api::table_state::kHeld;
+    table.reason = held.reason + "; its messages are kept, unless you copy or skip the table";
+  }
+
+  /// The tables whose messages each topic may be holding.
+  Writers writers_by_topic() const {
+    Writers writers;
+    for (const databases::SourceTable* table : parts_.schema.tables()) writers.emplace(topic_suffix(table->definition), table);
+    for (const FormerTopic& former : former_) {
+      const databases::SourceTable* const table = parts_.schema.find(former.table);
+      if (table != nullptr && topic_suffix(table->definition) != former.topic) writers.emplace(former.topic, table);
+    }
+    return writers;
+  }
+
+  /// A topic that may also have the messages of another table keeps them all.
+  void discard_messages_of(const databases::SourceTable& table) {
+    if (held_.empty()) return;
+    std::set<std::string> topics{topic_suffix(table.definition)};
+    for (const FormerTopic& former : former_) {
+      if (former.table == table.id) topics.insert(former.topic);
+    }
+    for (const auto& [topic, writer] : writers_by_topic()) {
+      if (writer->id != table.id) topics.erase(topic);
+    }
+    for (const std::string& topic : topics) {
+      if (HeldTopic* held = find(topic)) discard(*held);
+    }
+  }
+
+  /// A table with a backlog may still stage rows under its former name.
+  void forget_former_topics() {
+    if (former_.empty()) return;
+    if (std::ranges::any_of(tables_->tables(), [](const auto& table) { return table.backlog_bytes.has_value(); }))
+      return renamed_until_.reset();
+    if (!renamed_until_) renamed_until_ = parts_.sink.position();
+    if (parts_.sink.is_settled(*renamed_until_))
+      std::erase_if(former_, [&](const FormerTopic& former) { return find(former.topic) == nullptr; });
+  }
 
   std::vector<HeldTopic>::iterator place_of(std::string_view topic) {
     return std::ranges::lower_bound(held_, topic, {}, [](const HeldTopic& held) { return std::string_view(held.topic); });
@@ -146,7 +203,12 @@ class TopicKeeper final : public databases::TableKeeper {
       HeldTopic& largest = *std::ranges::max_element(held_, {}, &HeldTopic::bytes);
       discard(largest);
       const std::string overflow = ", and the messages that the job had kept exceeded " + bytes_text(kStagedBytes);
-      tables_->take_refusal({.message = largest.reason + overflow, .text = largest.topic});
+      const std::string reason = largest.reason + overflow;
+      const Writers writers = writers_by_topic();
+      const auto [first, end] = writers.equal_range(largest.topic);
+      if (first == end) tables_->take_refusal({.message = reason, .text = largest.topic});
+      for (auto writer = first; writer != end; ++writer)
+        tables_->take_refusal({.message = reason, .text = topic_suffix(writer->second->definition)});
     }
   }
 
@@ -163,6 +225,7 @@ class TopicKeeper final : public databases::TableKeeper {
       return Step::Retried;
     }
     stage_oldest(held, SIZE_MAX);
+    renamed_until_.reset();
     rounds_.erase(held.topic);
     return Step::Released;
   }
@@ -182,6 +245,8 @@ class TopicKeeper final : public databases::TableKeeper {
   const TopicKeeperOptions options_;
   const std::unique_ptr<TableKeeper> tables_;
   std::vector<HeldTopic>& held_;  // sorted by topic
+  std::vector<FormerTopic>& former_;
+  std::optional<std::uint64_t> renamed_until_;  // the sink's position after the messages to former topics
   std::map<std::string, Round> rounds_;
   std::size_t bytes_ = 0;
   bool has_finished_ = false;

@@ -124,7 +124,15 @@ class MirrorDialect final : public databases::TargetDialect {
     };
     if (from.schema == to.schema) return {renaming(from, to.name)};
     const std::string moving = "weir_mirror_moving";  // either name may be taken in the other schema
-    return {create_schema(to.schema), renaming(from, moving),
+    // The index of the key moves too, and has kept the name that the table had when it was created.
+    const std::string key_renaming =
+        "DO " + quote_text(
+                    "DECLARE key regclass; BEGIN FOR key IN SELECT indexrelid FROM pg_index WHERE "
+                    "indisprimary AND indrelid = " +
+                    quote_text(quoted(from)) +
+                    "::regclass LOOP IF key::text !~ ('weir_key_' || key::oid) THEN "
+                    "EXECUTE format('ALTER INDEX %s RENAME TO weir_key_%s', key, key::oid); END IF; END LOOP; END");
+    return {create_schema(to.schema), key_renaming, renaming(from, moving),
             "ALTER TABLE " + quoted({from.schema, moving}) + " SET SCHEMA " + quote(to.schema), renaming({to.schema, moving}, to.name)};
   }
 

@@ -155,11 +155,14 @@ class LinkCheck {
   CatalogLinks before_;
 };
 
-/// Whether the jobs from which the links of a dataflow were derived are unchanged. The same links may be applied again.
+/// Whether the jobs from which the links of a dataflow were derived are unchanged. The same links may be applied again, also
+/// when the jobs that they have merged are gone.
 bool has_current_basis(const ClusterState& state, const CatalogLinks& links) {
+  const JobRecord& own = *state.job(links.job);
+  const CatalogLinks present = links_of_job(own.id, own.spec.name, own.plan.links);
   return std::ranges::all_of(links.replaces, [&](const CatalogLinks::Version& basis) {
     const JobRecord* job = state.job(basis.job);
-    if (job == nullptr || job->wish == JobWish::Cancel) return true;
+    if (job == nullptr || job->wish == JobWish::Cancel) return basis.job == own.id || std::ranges::count(present.replaces, basis) > 0;
     const CatalogLinks::Version now = links_of_job(job->id, job->spec.name, job->plan.links).version();
     const auto changes_links = [](const PendingChange& change) { return change.step.links.has_value(); };
     return (now == basis || now == links.version()) && std::ranges::none_of(job->pending, changes_links);

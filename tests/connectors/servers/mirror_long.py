@@ -486,6 +486,20 @@ class Kafka(MirrorTest):
         self.expect(self.ids, [1, 1])
         self.expect_health(None)
 
+    def test_a_renamed_table_keeps_the_messages_that_its_former_topic_refuses(self):
+        self.start_with_small_messages()
+        self.source.run("""INSERT INTO t VALUES (1, REPEAT('x', 20000)), (2, ''); RENAME TABLE t TO u; CREATE TABLE t LIKE u;
+            CREATE TABLE v LIKE u; INSERT INTO v SELECT * FROM u; RENAME TABLE v TO w; DELETE FROM w WHERE id = 1""")
+        for table in "uw":
+            self.expect_state(table, "held", "its messages are kept")
+        self.ask("mirror", "copy", "t", "w")
+        self.expect_state("w", "following")
+        self.catch_up()
+        self.kill_worker()
+        self.broker.configure(f"{self.source.name}.t", "max.message.bytes=30000")
+        self.expect(self.ids, [1, 2])
+        self.expect_health(None)
+
     def test_a_change_of_a_postgres_table_has_the_name_that_the_table_had_then(self):
         self.source = Session("postgres").create()
         self.source.run("CREATE SCHEMA s;" + "".join(f"CREATE TABLE s.{name} (id int PRIMARY KEY);" for name in "abc"))

@@ -175,6 +175,30 @@ class TargetObjects(MirrorTest):
         self.source.run("ALTER TABLE t ALTER j TYPE jsonb")
         self.expect_rows("TABLE n", "1|[1, 2]")
 
+    def test_tables_of_one_name_move_into_another_schema(self):
+        self.between("postgres", "postgres")
+        create = "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES ({})".format
+        self.source.run(f"CREATE SCHEMA archive; {create(1)}")
+        self.mirror(self.EVOLVE)
+        for year in 1, 2, 3:
+            self.expect_rows("TABLE t", str(year))
+            self.source.run(
+                f"ALTER TABLE t RENAME TO t{year}; ALTER INDEX t_pkey RENAME TO k{year}; ALTER TABLE t{year} SET SCHEMA archive"
+            )
+            self.expect_rows(f"TABLE archive.t{year}", str(year))
+            self.source.run(create(year + 1))
+
+    def test_a_table_that_stays_for_its_view_takes_the_rows_of_a_renamed_table(self):
+        self.between("mysql", "postgres")
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b LIKE a; INSERT INTO a VALUES (1); INSERT INTO b VALUES (2)")
+        self.mirror(self.EVOLVE)
+        self.expect_equal()
+        self.target.run("CREATE VIEW v AS TABLE a")
+        self.source.run("RENAME TABLE b TO c, a TO b")
+        self.expect_rows("SELECT * FROM b, c", "1|2")
+        self.source.run("RENAME TABLE c TO a")
+        self.expect_rows("TABLE v", "2")
+
     def test_a_deferred_foreign_key_holds_only_the_table_that_would_violate_it(self):
         self.between("postgres", "postgres")
         self.target.create().run(f"""CREATE ROLE {self.target.name} LOGIN PASSWORD '{PASSWORD}';
