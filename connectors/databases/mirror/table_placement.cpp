@@ -35,7 +35,8 @@ std::vector<TableStatement> TablePlacement::place() {
     for (auto& [id, table] : tables) {
       if (!is_finished(table) || table.stored_as == table.name() || !may_move(table)) continue;
       if (std::ranges::count(claims, &table, &Claim::table) > 0) continue;
-      if (const TargetTable* holder = stored_as(table.name()); holder == nullptr || may_move(*holder)) claims.push_back(claim_name(table));
+      if (const TargetTable* holder = stored_as(table.name()); holder == nullptr || may_move(*holder))
+        claims.push_back(claim_name(table, claims));
     }
   }
   for (const Claim& claim : claims) {
@@ -64,12 +65,12 @@ bool TablePlacement::may_move(const TargetTable& table) const {
   return !awaited_names_.contains(table.stored_as);
 }
 
-TablePlacement::Claim TablePlacement::claim_name(TargetTable& table) {
+TablePlacement::Claim TablePlacement::claim_name(TargetTable& table, const std::vector<Claim>& earlier) {
   belong_to(table);
   if (TargetTable* holder = stored_as(table.name())) return {&table, holder};
   TargetTable* holder = target_.catalog.outdated_table_of(table.source.id);
   if (holder == nullptr) holder = find_recent_holder(target_.catalog, table.name(), table.version);
-  if (holder == nullptr || !may_move(*holder)) return {&table};
+  if (holder == nullptr || !may_move(*holder) || std::ranges::count(earlier, holder, &Claim::holder) > 0) return {&table};
   ddl_.rename(*holder, table.name());
   return {&table, holder};
 }

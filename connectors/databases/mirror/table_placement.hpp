@@ -40,7 +40,7 @@ class TablePlacement {
   SchemaVersion owner_of(SchemaVersion table) const;
   void belong_to(const TargetTable& table) { ddl_.belong_to(owner_of(table.source.id)); }
   bool may_move(const TargetTable& table) const;
-  Claim claim_name(TargetTable& table);
+  Claim claim_name(TargetTable& table, const std::vector<Claim>& earlier);
   void vacate(Claim& claim);
   void fill(Claim& claim);
   void tidy(TargetTable& table);
