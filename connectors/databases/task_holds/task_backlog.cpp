@@ -122,6 +122,7 @@ void TaskBacklog::abandon(const std::set<SchemaVersion>& tables, const std::stri
   if (std::ranges::all_of(tables, [&](SchemaVersion table) { return is_abandoned(table); })) return;
   const TableLinks links = all_links();
   std::vector<std::pair<SchemaVersion, std::string>> pending;  // with the reasons
+  pending.reserve(tables.size());
   for (const SchemaVersion table : tables) pending.emplace_back(table, reason);
   for (std::size_t next = 0; next < pending.size(); ++next) {
     const SchemaVersion table = pending[next].first;
