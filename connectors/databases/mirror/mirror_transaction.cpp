@@ -243,7 +243,8 @@ void MirrorTransaction::take(const StagedChange& change) {
   if (is_first_pass_ && holds_->is_held(change.table)) held_bytes_ += change.bytes.size();
   if (is_first_pass_ && !change.is_row()) {
     writer_.reset();
-    collected_.push_back(change);
+    std::string_view bytes = collected_bytes_.emplace_back(change.bytes);
+    collected_.push_back(take_change(bytes));
     if (change.table == knowledge_.mirror && change.event && !change.event->before) outcome_.creates_mirror = true;
   }
   if (!writer_ || change.is_command()) return;

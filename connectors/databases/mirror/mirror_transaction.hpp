@@ -7,6 +7,8 @@
 // source transaction. A lock timeout in a batch of several tables first has the next attempt send each table's statements separately.
 #pragma once
 
+#include <deque>
+
 #include <weir/connectors/change_writer.hpp>
 #include <weir/connectors/hold_plan.hpp>
 
@@ -74,7 +76,8 @@ class MirrorTransaction {
   std::optional<ChangeWriter> writer_;  // empty while the first pass only collects
 
   bool is_first_pass_ = true;
-  std::vector<StagedChange> collected_;         // events and commands, whose bytes are no longer valid
+  std::vector<StagedChange> collected_;         // events and commands
+  std::deque<std::string> collected_bytes_;     // to which those refer, since they outlive their parcels
   std::map<SchemaVersion, std::size_t> locks_;  // an estimate, by source table
   std::size_t all_locks_ = 0;
   std::uint64_t held_bytes_ = 0;      // of the changes for tables that were held
