@@ -77,7 +77,8 @@ class DatabaseRecords final : public CaptureTask {
     std::erase_if(stored, [&](const CaptureProgress& table) {
       if (table.definition.empty()) return false;
       const databases::TableDefinition definition = databases::unpack_definition(table.definition);
-      return !databases::is_selected(database_.filter, definition.schema, definition.name) && !definition.name.starts_with(kSwapPrefix);
+      return !databases::is_selected(database_.filter, definition.schema, definition.name) &&
+             !is_made_up_name(definition.name, table.table);
     });
     return stored;
   }

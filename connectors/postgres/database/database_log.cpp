@@ -130,11 +130,7 @@ void DatabaseLog::update_consistency() {
 void DatabaseLog::describe(std::size_t /*index*/, const LogMessage& columns) { remember(columns); }
 
 /// The server describes a table only once, which may be before the catalog shows it.
-void DatabaseLog::describe_other(const LogMessage& columns) {
-  remember(columns);
-  if (parts_.catalog.selects(columns.schema, columns.name))
-    tables_.names().note_unknown_table(columns.tables.at(0), {columns.schema, columns.name});
-}
+void DatabaseLog::describe_other(const LogMessage& columns) { remember(columns); }
 
 void DatabaseLog::remember(const LogMessage& columns) {
   LoggedTable& table = logged_[columns.tables.at(0)];

@@ -2,7 +2,19 @@
 
 #include <algorithm>
 
+#include <weir/connectors/target_dialect.hpp>
+
 namespace weir::postgres {
+namespace {
+
+/// Followed by its OID, the temporary name of a table that exchanges its name with another.
+constexpr const char* kSwapPrefix = "weir_swap_";
+
+}  // namespace
+
+bool is_made_up_name(const std::string& name, std::uint32_t table) {
+  return name.starts_with(kSwapPrefix) || name.ends_with(databases::hashed_name("", std::to_string(table)));
+}
 
 /// A table is renamed once its new name is free.
 void TableNames::follow_catalog(const SourceTables& tables) {
@@ -31,21 +43,9 @@ void TableNames::follow_log(std::size_t index, const Name& logged, const SourceT
   if (taken == names.end()) return rename(index, logged);
   const std::size_t other = taken->second;
   const auto kept = later.find(progress(other).table);
-  if (kept == later.end()) {
-    displaced_.insert(progress(other).table);
-    drop(other);
-    return rename(other < index ? index - 1 : index, logged);
-  }
-  const Name wanted = Name::of(kept->second->definition);
+  const Name wanted = kept != later.end() ? Name::of(kept->second->definition) : displaced_name(other);
   rename(other, names.contains(wanted) ? temporary_name(other) : wanted);
   rename(index, logged);
-}
-
-void TableNames::note_unknown_table(std::uint32_t table, const Name& logged) {
-  if (displaced_.erase(table) == 0) return;
-  hand_on_({{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution,
-                                    "the last changes of table '" + databases::table_id(logged.schema, logged.name) +
-                                        "' are not mirrored, because it was renamed, replaced and removed before the job read them"}}});
 }
 
 void TableNames::drop(std::size_t index) {
@@ -64,6 +64,11 @@ std::map<TableNames::Name, std::size_t> TableNames::current_names() const {
 
 TableNames::Name TableNames::temporary_name(std::size_t index) const {
   return {definition(index).schema, kSwapPrefix + std::to_string(progress(index).table)};
+}
+
+TableNames::Name TableNames::displaced_name(std::size_t index) const {
+  const databases::TableDefinition table = definition(index);
+  return {table.schema, databases::hashed_name(table.name + "_old", std::to_string(progress(index).table))};
 }
 
 void TableNames::rename(std::size_t index, const Name& name) {

@@ -2,8 +2,6 @@
 // never emitted under the old name. Other renames, and all drops, show only in the catalog. For the thread of a feed.
 #pragma once
 
-#include <set>
-
 #include <weir/postgres/capture_session.hpp>
 #include <weir/postgres/source_catalog.hpp>
 
@@ -11,8 +9,9 @@ namespace weir::postgres {
 
 /// The first entry of the progress is no table. It holds the position in the log, even while no table has one.
 inline constexpr std::size_t kFirstTable = 1;
-/// Followed by its OID, the temporary name of a table that exchanges its name with another.
-inline constexpr const char* kSwapPrefix = "weir_swap_";
+
+/// True if TableNames has given the name to the table with this OID, which the source has never called so.
+bool is_made_up_name(const std::string& name, std::uint32_t table);
 
 class TableNames {
  public:
@@ -30,10 +29,9 @@ class TableNames {
   /// The log must have been read up to that state of the catalog.
   void follow_catalog(const SourceTables& tables);
   /// Gives a table the name that the log has for it. `later` is a state of the catalog that the log has yet to reach. It decides what
-  /// becomes of a table that still has this name, which may be dropped.
+  /// becomes of a table that still has this name. If `later` lacks that table, the log may still have changes of it, so it is named like an
+  /// archive until the catalog check drops it.
   void follow_log(std::size_t index, const Name& logged, const SourceTables& later);
-  /// For a table that the log names, and that the stream lacks. Warns if follow_log() has dropped it.
-  void note_unknown_table(std::uint32_t table, const Name& logged);
   /// This changes the indexes of the tables after it.
   void drop(std::size_t index);
 
@@ -43,11 +41,11 @@ class TableNames {
   /// The indexes of the tables in the stream.
   std::map<Name, std::size_t> current_names() const;
   Name temporary_name(std::size_t index) const;
+  Name displaced_name(std::size_t index) const;
   void rename(std::size_t index, const Name& name);
 
   const CaptureSession& session_;
   const std::function<void(Captured)> hand_on_;
-  std::set<std::uint32_t> displaced_;  // the OIDs of the tables that follow_log() has dropped
 };
 
 }  // namespace weir::postgres
