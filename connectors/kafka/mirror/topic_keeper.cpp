@@ -4,6 +4,7 @@
 
 #include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
+#include <weir/kafka/former_topics.hpp>
 #include <weir/kafka/mirror_messages.hpp>
 
 namespace weir::kafka {
@@ -20,15 +21,6 @@ struct HeldTopic {
 };
 WEIR_LAZY_RECORD(HeldTopic, topic, reason, refused, later, discards_refused);
 
-/// The topic that a table had before a rename, for as long as it may have unpublished messages there.
-struct FormerTopic {
-  databases::SchemaVersion table = 0;  // the SourceTable::id
-  std::string topic;
-
-  friend auto operator<=>(const FormerTopic&, const FormerTopic&) = default;
-};
-WEIR_LAZY_RECORD(FormerTopic, table, topic);
-
 namespace {
 
 constexpr Duration kTopicRetry{10'000};  // as for the tables of a target database
@@ -42,7 +34,7 @@ class TopicKeeper final : public databases::TableKeeper {
         options_(std::move(options)),
         tables_(options_.tables(parts)),
         held_(parts.context.state().list<HeldTopic>("held topics", ChunkKind::Union)),
-        former_(parts.context.state().list<FormerTopic>("former topics", ChunkKind::Union)) {
+        former_(parts) {
     for (const HeldTopic& held : held_) {
       options_.halted->halt(held.topic);
       bytes_ += held.bytes();
@@ -56,10 +48,8 @@ class TopicKeeper final : public databases::TableKeeper {
       for (auto& [topic, round] : rounds_) round.retry_at = {};
     } else if (action == DatabaseAction::Suspend) {
       discard_messages_of(change.table);
-    } else if (action == DatabaseAction::Rename && change.event->before) {
-      const FormerTopic former{change.table.id, topic_suffix(change.event->before->definition)};
-      if (std::ranges::count(former_, former) == 0) former_.push_back(former);
-      renamed_until_.reset();
+    } else if ((action == DatabaseAction::Rename || action == DatabaseAction::Drop) && change.event->before) {
+      former_.add(change.table.id, change.event->before->definition);
     }
     tables_->take(change);
     relieve();
@@ -92,7 +82,7 @@ class TopicKeeper final : public databases::TableKeeper {
   std::vector<api::MirrorTableInfo> tables() const override {
     std::vector<api::MirrorTableInfo> tables = tables_->tables();
     if (held_.empty()) return tables;
-    const Writers writers = writers_by_topic();
+    const FormerTopics::Writers writers = former_.writers();
     for (const HeldTopic& held : held_) {
       if (held.discards_refused) continue;
       const auto [first, end] = writers.equal_range(held.topic);
@@ -113,8 +103,6 @@ class TopicKeeper final : public databases::TableKeeper {
  private:
   enum class Step : std::uint8_t { Waited, Retried, Released };
 
-  using Writers = std::multimap<std::string, const databases::SourceTable*>;
-
   /// The latest attempt to publish messages of a held topic.
   struct Round {
     std::optional<std::uint64_t> end;  // the sink's position after them
@@ -132,28 +120,10 @@ class TopicKeeper final : public databases::TableKeeper {
     table.reason = held.reason + "; its messages are kept, unless you copy or skip the table";
   }
 
-  /// The tables whose messages each topic may be holding.
-  Writers writers_by_topic() const {
-    Writers writers;
-    for (const databases::SourceTable* table : parts_.schema.tables()) writers.emplace(topic_suffix(table->definition), table);
-    for (const FormerTopic& former : former_) {
-      const databases::SourceTable* const table = parts_.schema.find(former.table);
-      if (table != nullptr && topic_suffix(table->definition) != former.topic) writers.emplace(former.topic, table);
-    }
-    return writers;
-  }
-
   /// A topic that may also have the messages of another table keeps them all.
   void discard_messages_of(const databases::SourceTable& table) {
     if (held_.empty()) return;
-    std::set<std::string> topics{topic_suffix(table.definition)};
-    for (const FormerTopic& former : former_) {
-      if (former.table == table.id) topics.insert(former.topic);
-    }
-    for (const auto& [topic, writer] : writers_by_topic()) {
-      if (writer->id != table.id) topics.erase(topic);
-    }
-    for (const std::string& topic : topics) {
+    for (const std::string& topic : former_.take_topics_of(table)) {
       if (HeldTopic* held = find(topic)) discard(*held);
     }
   }
@@ -162,10 +132,8 @@ class TopicKeeper final : public databases::TableKeeper {
   void forget_former_topics() {
     if (former_.empty()) return;
     if (std::ranges::any_of(tables_->tables(), [](const auto& table) { return table.backlog_bytes.has_value(); }))
-      return renamed_until_.reset();
-    if (!renamed_until_) renamed_until_ = parts_.sink.position();
-    if (parts_.sink.is_settled(*renamed_until_))
-      std::erase_if(former_, [&](const FormerTopic& former) { return find(former.topic) == nullptr; });
+      return former_.postpone_expiry();
+    former_.expire([&](const std::string& topic) { return find(topic) != nullptr; });
   }
 
   std::vector<HeldTopic>::iterator place_of(std::string_view topic) {
@@ -204,7 +172,7 @@ class TopicKeeper final : public databases::TableKeeper {
       discard(largest);
       const std::string overflow = ", and the messages that the job had kept exceeded " + bytes_text(kStagedBytes);
       const std::string reason = largest.reason + overflow;
-      const Writers writers = writers_by_topic();
+      const FormerTopics::Writers writers = former_.writers();
       const auto [first, end] = writers.equal_range(largest.topic);
       if (first == end) tables_->take_refusal({.message = reason, .text = largest.topic});
       for (auto writer = first; writer != end; ++writer)
@@ -225,7 +193,7 @@ class TopicKeeper final : public databases::TableKeeper {
       return Step::Retried;
     }
     stage_oldest(held, SIZE_MAX);
-    renamed_until_.reset();
+    former_.postpone_expiry();
     rounds_.erase(held.topic);
     return Step::Released;
   }
@@ -245,8 +213,7 @@ class TopicKeeper final : public databases::TableKeeper {
   const TopicKeeperOptions options_;
   const std::unique_ptr<TableKeeper> tables_;
   std::vector<HeldTopic>& held_;  // sorted by topic
-  std::vector<FormerTopic>& former_;
-  std::optional<std::uint64_t> renamed_until_;  // the sink's position after the messages to former topics
+  FormerTopics former_;
   std::map<std::string, Round> rounds_;
   std::size_t bytes_ = 0;
   bool has_finished_ = false;

@@ -500,6 +500,15 @@ class Kafka(MirrorTest):
         self.expect(self.ids, [1, 2])
         self.expect_health(None)
 
+    def test_the_copy_of_a_table_keeps_the_refused_messages_of_a_dropped_one_with_its_name(self):
+        self.start_with_small_messages()
+        self.source.run("INSERT INTO t VALUES (1, REPEAT('x', 20000)); CREATE TABLE u LIKE t; DROP TABLE t; RENAME TABLE u TO t")
+        self.expect_state("t", "held", "its messages are kept")
+        self.ask("mirror", "copy", "t")
+        self.catch_up()
+        self.broker.configure(f"{self.source.name}.t", "max.message.bytes=30000")
+        self.expect(self.ids, [1])
+
     def test_a_change_of_a_postgres_table_has_the_name_that_the_table_had_then(self):
         self.source = Session("postgres").create()
         self.source.run("CREATE SCHEMA s;" + "".join(f"CREATE TABLE s.{name} (id int PRIMARY KEY);" for name in "abc"))
@@ -527,7 +536,7 @@ class Kafka(MirrorTest):
         self.expect(lambda: read()["s.b"], ["4", "8"])
         self.source.run(f"""BEGIN; {rename("a", "d")} {rename("b", "a")} INSERT INTO s.a VALUES (9); INSERT INTO s.d VALUES (10);
             DROP TABLE s.d; COMMIT""")
-        self.wait_for(self.process, lambda: "the last changes of table 's.d' are not mirrored" in printed_by(self.process), "the warning")
+        self.expect(lambda: [read()[name] for name in ("s.a", "s.d")], [["0", "2", "3", "5", "9"], ["1", "10"]])
 
 
 class Programs(MirrorTest):
