@@ -127,6 +127,22 @@ std::vector<std::string> ComparedTable::whole_rows(const RowKeys& keys, const Pa
   return rows;
 }
 
+RowKeys ComparedTable::equivalent_keys(const RowKeys& keys, const Pace& pace) {
+  constexpr std::size_t kBatchKeys = 1000;
+  RowKeys found;
+  if (std::ranges::all_of(source_.key, [&](std::uint32_t column) { return source_.columns[column].type.collation.empty(); })) return found;
+  const auto tuple_of = [](const std::vector<std::string>& values) { return "(" + joined(values, ",") + ")"; };
+  for (auto next = keys.begin(); next != keys.end();) {
+    std::vector<std::string> batch;
+    for (; next != keys.end() && batch.size() < kBatchKeys; ++next) {
+      if (const auto literals = literals_of(next->second)) batch.push_back(tuple_of(*literals));
+    }
+    if (!batch.empty()) found.merge(keys_where(tuple_of(mapped(key_, &TargetColumn::name)) + " IN " + tuple_of(batch), batch.size()));
+    pace(batch.size());
+  }
+  return found;
+}
+
 RowKeys ComparedTable::keys_where(const std::string& condition, std::uint64_t limit) {
   RowKeys keys;
   for (const RowTexts& key : select(texts_of(key_), condition, " LIMIT " + std::to_string(limit)))

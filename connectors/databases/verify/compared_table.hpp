@@ -29,6 +29,8 @@ class ComparedTable final : public ComparedRows {
   RowTexts key_at(const KeyRange& range, std::uint64_t offset);
   /// With all their columns, packed.
   std::vector<std::string> whole_rows(const RowKeys& keys, const Pace& pace);
+  /// The keys of its rows that the collation considers equal to one of these, as 'e' may be to 'É'.
+  RowKeys equivalent_keys(const RowKeys& keys, const Pace& pace);
   RowKeys keys_where(const std::string& condition, std::uint64_t limit);
   /// The column with this name in the source, in any case, or null.
   const TargetColumn* column(const std::string& name) const;

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kSuspectsPerEpoch = 10'000;
 constexpr std::uint64_t kMostDifferingRows = 100'000;  // beyond these, a new copy is cheaper than a repair
 constexpr std::uint64_t kListedRows = 50'000;          // by one scan
-constexpr std::uint64_t kMostBuckets = 1'000'000;      // whose checksums take about 200 MB
+constexpr std::uint64_t kMostBuckets = 1'000'000;      // bounds the memory of their checksums
 
 /// ["7","a"]
 std::string shown_key(const RowTexts& key) {
@@ -117,8 +117,7 @@ void TableComparison::list_differences(const RowScan& of_source, const RowScan& 
       rows += next->second;
     }
     const Listing listed = source_.list(of_source, group);
-    for (auto& [identity, difference] : differences(listed, target_->list(of_target, group)))
-      suspects_[identity] = std::move(difference.source.checksum.rows > 0 ? difference.source.key : difference.target.key);
+    for (const auto& [identity, difference] : differences(listed, target_->list(of_target, group))) suspects_[identity] = difference.key();
     if (suspects_.size() >= kSuspectsPerEpoch) settle_suspects();
   }
 }
@@ -133,12 +132,12 @@ TableComparison::Differences TableComparison::differences(const Listing& source,
   return found;
 }
 
-/// A repair is confirmed in the same way, because the target may reject it, and a cascade may overtake it.
+/// A repair is confirmed in the same way, because the target may reject it, and a cascade may overtake it. A deletion may also have hit a
+/// new row whose key is equal by the collation, so such rows are confirmed too.
 void TableComparison::settle_suspects() {
   constexpr int kRepairAttempts = 2;
   constexpr std::size_t kShownKeys = 10;
   if (suspects_.empty()) return;
-  const RowKeys suspects = std::exchange(suspects_, {});
   const auto count = [](const Differences& rows) {
     std::uint64_t sum = 0;
     for (const auto& [identity, row] : rows) {
@@ -147,24 +146,26 @@ void TableComparison::settle_suspects() {
     }
     return sum;
   };
-  Differences found = confirm(suspects);
+  session_.begin_epoch(VerifySession::Purpose::Repair);
+  Differences found = confirm(std::exchange(suspects_, {}));
   const std::uint64_t differing = count(found);
   result_.differing_rows += differing;
   for (const auto& [identity, row] : found) {
-    if (result_.keys.size() < kShownKeys) result_.keys.push_back(shown_key(suspects.at(identity)));
+    if (result_.keys.size() < kShownKeys) result_.keys.push_back(shown_key(row.key()));
   }
   if (!options_.repairs) return;
   for (int attempt = 0; attempt < kRepairAttempts && !found.empty(); ++attempt) {
     repair(found);
     RowKeys repaired;
-    for (const auto& [identity, row] : found) repaired[identity] = suspects.at(identity);
+    for (const auto& [identity, row] : found) repaired[identity] = row.key();
+    session_.begin_epoch(VerifySession::Purpose::Repair);
+    repaired.merge(source_.equivalent_keys(repaired, pace_));
     found = confirm(repaired);
   }
   result_.repaired_rows += differing - std::min(differing, count(found));
 }
 
 TableComparison::Differences TableComparison::confirm(const RowKeys& suspects) {
-  session_.begin_epoch(VerifySession::Purpose::Repair);
   const Listing source = source_.find(suspects, pace_);
   Differences found = differences(source, target_->find(suspects, pace_));
   if (!found.empty()) session_.synchronize();  // to a snapshot, a table that was truncated or rewritten later looks empty

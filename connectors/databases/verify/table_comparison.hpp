@@ -31,6 +31,8 @@ class TableComparison {
   struct Difference {
     ListedRow source = {};
     ListedRow target = {};
+
+    const RowTexts& key() const { return source.checksum.rows > 0 ? source.key : target.key; }
   };
   using Differences = std::map<std::string, Difference>;
   using Buckets = std::map<std::uint64_t, std::uint64_t>;  // with the number of rows on the larger side

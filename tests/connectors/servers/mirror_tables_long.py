@@ -14,6 +14,18 @@ from servers import PASSWORD
 class MySqlToMySql(mirror_tables_test.Tables):
     direction = ("mysql", "mysql")
 
+    def test_a_repair_keeps_a_new_row_whose_key_differs_from_a_surplus_one_by_an_accent(self):
+        self.source.run("CREATE TABLE words (word varchar(9) COLLATE utf8mb4_general_ci PRIMARY KEY)")
+        self.begin()
+        self.target.run("INSERT INTO words VALUES " + ", ".join(f"('é{i}')" for i in range(9000)))
+        self.ask("verify", "words", "--repair", "--detach")
+        inserted = 0
+        while self.ask("mirror")["mirrors"][0]["verification"]["status"] == "running":
+            for _ in range(20):
+                self.source.run(f"INSERT INTO words VALUES ('e{inserted}')")
+                inserted += 1
+        self.expect_equal()
+
 
 class PostgresToMySql(mirror_tables_test.Tables):
     direction = ("postgres", "mysql")
