@@ -1,4 +1,4 @@
-// The report of the check before a database is first read, which lists all its problems at once. Pure.
+// The messages that the sources of whole databases share. The check before a database is first read lists all its problems at once. Pure.
 #pragma once
 
 #include <string>
@@ -21,6 +21,12 @@ inline std::string text_of_problems(std::vector<std::string> problems) {
   if (problems.size() == 1) return problems.front();
   for (std::size_t index = 0; index < problems.size(); ++index) problems[index].insert(0, "(" + std::to_string(index + 1) + ") ");
   return "the database cannot be captured for " + std::to_string(problems.size()) + " reasons: " + joined(problems, "; ");
+}
+
+/// The target knows nothing of a table that is skipped or cannot be read, so it cannot rename its copy.
+inline std::string unfollowed_rename_warning(const std::string& from, const std::string& to) {
+  return "table '" + from + "' was renamed to '" + to +
+         "' while the mirror did not follow it; the target keeps its old rows under the old name";
 }
 
 }  // namespace weir::databases

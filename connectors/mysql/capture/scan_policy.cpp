@@ -6,6 +6,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/connector_terms.hpp>
 #include <weir/connectors/scan_fault.hpp>
+#include <weir/connectors/source_problems.hpp>
 #include <weir/connectors/table_difference.hpp>
 #include <weir/mysql/copy_order.hpp>
 #include <weir/mysql/server_zone.hpp>
@@ -224,6 +225,7 @@ void ScanPolicy::on_rename(TrackedTable& from, TrackedTable& to) {
                       "'; the rows that were read stay in the results, and a table that takes its name is read without a snapshot");
       continue;
     }
+    if (old->second.is_suspended()) warn(session_.capture.name, databases::unfollowed_rename_warning(from.name.text(), to.name.text()));
     if (!old->second.definition.empty()) {
       TableDefinition renamed = databases::unpack_definition(old->second.definition);
       renamed.name = to.name.table;

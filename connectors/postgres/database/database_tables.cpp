@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/connectors/source_problems.hpp>
+
 namespace weir::postgres {
 namespace {
 
@@ -64,6 +66,8 @@ std::size_t DatabaseTables::admit(const CatalogState& state, const SourceTable& 
   }
   const CaptureProgress& known = progress()[index];
   const auto fault = state.faults.find(number);
+  if (known.is_suspended() && known.name != name)
+    hand_on_({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, databases::unfollowed_rename_warning(known.name, name)}}});
   if (known.is_skipped) {
     if (known.name != name) suspend(index, {name, {}, true});
   } else if (fault != state.faults.end() && (known.fault != fault->second || known.name != name)) {

@@ -51,6 +51,16 @@ class Tables(MirrorTest):
         self.assertIn("has no table 'c'", self.weir("mirror", "1", "copy", "c", status=1))
 
     @long_only
+    def test_the_rename_of_a_skipped_table_is_reported(self):
+        self.begin()
+        self.ask("mirror", "skip", "a")
+        self.expect_state("a", "skipped")
+        self.source.run("ALTER TABLE a RENAME TO c")
+        self.wait_for(self.process, lambda: "the target keeps its old rows under the old name" in printed_by(self.process), "the warning")
+        self.ask("mirror", "resume", "c")
+        self.expect_rows("SELECT a.x, c.x FROM a, c", "2|2")
+
+    @long_only
     def test_a_table_that_the_target_refuses_is_held_until_the_cause_is_gone(self):
         self.begin()
         self.target.run("CREATE TABLE c (mine int); INSERT INTO c VALUES (7)")
