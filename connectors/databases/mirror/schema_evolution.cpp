@@ -86,10 +86,6 @@ bool SchemaEvolution::is_replaced(const TargetTable& table) {
   return current != table.identity && current.starts_with(table.identity.substr(0, table.identity.find('/') + 1));
 }
 
-bool SchemaEvolution::has_users_columns(const TargetTable& table) {
-  return target_.database.describe(table.stored_as).types.size() > table.definition.columns.size();
-}
-
 bool SchemaEvolution::has_protected_rows(const TargetName& name) {
   return target_.policy.existing_rows == ExistingRows::Fail &&
          !target_.database.run("SELECT 1 FROM " + dialect_.quoted(name) + " LIMIT 1").empty();
@@ -103,8 +99,10 @@ void SchemaEvolution::evolve(TargetTable& table, const SchemaEvent& event) {
   const bool is_incompatible =
       needs_copy(event.before->definition, source) && !(target_.is_lenient() && only_resizes(table.definition, source));
   const bool is_visible = !table.is_hidden() && !created_.contains(table.id);
-  const bool is_copied_aside = event.action == DatabaseAction::CopyBegin &&
-                               (table.keeps_data || (is_visible && (unfinished_.contains(event.table.id) || has_users_columns(table))));
+  const bool is_copied_aside =
+      event.action == DatabaseAction::CopyBegin &&
+      (table.keeps_data ||
+       (is_visible && (unfinished_.contains(event.table.id) || has_users_columns(target_.database, table, table.stored_as))));
   if (!is_incompatible && !is_copied_aside) return alter(table, event);
   // Of the tables that a copy replaces, only the first has rows that must be kept.
   const bool is_unseen = target_.catalog.outdated_table_of(event.table.id) != nullptr || (table.is_incomplete && table.is_hidden());
@@ -168,7 +166,7 @@ void SchemaEvolution::start(const SourceTable& source) {
   }
   holder->status = holder->is_incomplete && holder->is_hidden() ? Status::Dropped : Status::Outdated;
   if (is_idle && !holder->keeps_data && holder->stored_as == name && has_same_columns(holder->definition, target_definition(definition)) &&
-      !has_users_columns(*holder)) {
+      !has_users_columns(target_.database, *holder, name)) {
     target_.catalog.tables.erase(SchemaVersion{holder->id});
     add_table(source);
   } else {

@@ -32,7 +32,6 @@ class SchemaEvolution {
   void drop(TargetTable& table);
 
   bool is_replaced(const TargetTable& table);
-  bool has_users_columns(const TargetTable& table);
   bool has_protected_rows(const TargetName& name);
   TargetTable* holder_of(const TargetName& name);
   bool is_in_use(const TargetName& name) const;

@@ -22,6 +22,10 @@ TargetTable* find_recent_holder(TargetCatalog& catalog, const TargetName& name, 
   return nullptr;
 }
 
+bool has_users_columns(TargetDatabase& database, const TargetTable& table, const TargetName& name) {
+  return database.describe(name).types.size() > table.definition.columns.size();
+}
+
 std::vector<TableStatement> TablePlacement::place() {
   auto& tables = target_.catalog.tables;
   for (const auto& [id, table] : tables) {
@@ -165,7 +169,7 @@ void TablePlacement::drop(TargetTable& table) {
       warnings_.push_back("the table " + dialect_.quoted(table.stored_as) + " is emptied instead of dropped, because views depend on it");
       return keep_emptied(table);
     }
-    if (target_.database.describe(original->second).types.size() > table.definition.columns.size()) return archive(table);
+    if (has_users_columns(target_.database, table, original->second)) return archive(table);
     if (additions == Additions::Some && table.status == TargetTable::Status::Dropped) {
       table.expires_at = schema_version_now() + kLongestSwap;
       return keep_emptied(table);
@@ -193,8 +197,7 @@ void TablePlacement::expire(TargetTable& table) {
 bool TablePlacement::keeps_identity(const TargetTable& table) {
   constexpr const char* kSmallTableRows = "100000";  // which a server copies within about a second
   const TargetName& name = original_names_.at(table.id);
-  return target_.database.additions_to(name) != Additions::None ||
-         target_.database.describe(name).types.size() > table.definition.columns.size() ||
+  return target_.database.additions_to(name) != Additions::None || has_users_columns(target_.database, table, name) ||
          target_.database.run("SELECT 1 FROM " + dialect_.quoted(name) + " LIMIT 1 OFFSET " + kSmallTableRows).empty();
 }
 

@@ -17,6 +17,9 @@ namespace weir::databases {
 /// target may end between them.
 TargetTable* find_recent_holder(TargetCatalog& catalog, const TargetName& name, SchemaVersion now);
 
+/// Whether a user has added columns to the table, which the server has under `name`.
+bool has_users_columns(TargetDatabase& database, const TargetTable& table, const TargetName& name);
+
 class TablePlacement {
  public:
   /// `held` are source tables whose tables must stay as they are.
