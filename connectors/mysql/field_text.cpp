@@ -74,7 +74,7 @@ class FieldParser {
       std::optional<std::string> wrong;
       if (tuple.at(i)) wrong = read(*tuple[i], *part.type, part.of(record));
       else if (part.type->is_nullable()) part.type->clear(part.of(record));
-      else wrong = "is NULL; " + term::kNullableColumn.text();
+      else wrong.emplace("is NULL; ").append(term::kNullableColumn.text());
       if (wrong) return "column '" + std::string(part.name) + "' " + *wrong;
     }
     return std::nullopt;

@@ -90,8 +90,8 @@ databases::MirrorWriterPtr KafkaMirror::writer() const {
                     .buffer_bytes = buffer_bytes,
                     .settings = cluster.settings,
                     .transactional_prefix = transactional_prefix,
+                    .errors = {.rows = table_errors != TableErrors::Fail ? BadRows::Collect : BadRows::Fail},
                     .topic_field = "table"};
-  if (table_errors != TableErrors::Fail) topics.errors.rows = BadRows::Collect;
   const databases::MirrorLinks links(schema_changes);
   const auto halted = table_errors != TableErrors::Fail ? std::make_shared<kafka::HaltedTopics>() : nullptr;
   StagingOptions staging = topics.publishing({}, halted);

@@ -120,7 +120,8 @@ void SchemaTracker::resolve() {
 }
 
 SchemaTracker::CatalogEntry SchemaTracker::read_entry(const TableName& name) try {
-  CatalogEntry entry{{}, session_.server.current_schema(name), {}};
+  CatalogEntry entry;
+  entry.schema = session_.server.current_schema(name);
   if (!entry.schema && session_.holds_tables()) entry.fault = session_.server.denial_of(name).value_or("");
   return entry;
 } catch (const UnusableTable& unusable) {
