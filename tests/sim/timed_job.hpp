@@ -55,7 +55,7 @@ class TimedJob final : private ChangeEnvironment {
   std::vector<OperatorFigures> operators() const override { return {}; }
   void warn(const std::string& text) override { ledger_.faults.push_back(text); }
   void entered(const std::string&) override {}
-  void undone(const std::string& why) override { ledger_.faults.push_back(why); }
+  void undone(const std::string& why, const SharedErrorDetails& /*failure*/) override { ledger_.faults.push_back(why); }
 
   Duration change(std::uint32_t parallelism, const WantedChange& wanted);
   std::vector<std::optional<std::uint32_t>> staying() const;

@@ -363,7 +363,7 @@ class Job final : private ChangeEnvironment {
   }
   void warn(const std::string& text) override { options_.job.warn(text); }
   void entered(const std::string& state) override { wanted_.news.entered(state); }
-  void undone(const std::string& why) override { wanted_.news.over(Error{why}); }
+  void undone(const std::string& why, const SharedErrorDetails& /*failure*/) override { wanted_.news.over(Error{why}); }
 
   std::unique_ptr<Attempt> make_attempt(std::uint64_t number, const std::shared_ptr<const Plan>& plan) {
     auto board = plan == options_.plan ? options_.board : std::make_shared<JobBoard>(plan->tasks.size());

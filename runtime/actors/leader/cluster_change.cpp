@@ -55,12 +55,7 @@ void ClusterChange::pursue_backfill() {
 bool ClusterChange::absorbs(FailedBy by, const TaskFailure& failure) {
   const ProcessingTime now = job_.now();
   if (absorbed_attempt_ != 0 && absorbed_attempt_ == job_.attempt) return true;
-  if (!backfills()) {
-    failure_ = failure.details;
-    const bool is_absorbed = !(by == FailedBy::Environment && tries_revival()) && driver_.absorbs(failure, now);
-    failure_ = {};
-    return is_absorbed;
-  }
+  if (!backfills()) return !(by == FailedBy::Environment && tries_revival()) && driver_.absorbs(failure, now);
   if (by == FailedBy::Environment || job_.supervisor.phase() == JobSupervisor::Phase::Stopping) return false;
   if (tried() == 0 && !backfill_->is_deployed()) return false;
   if (by == FailedBy::Code && tried() == 0 && backfill::change_of(failure.operator_name) == 0) return false;
@@ -170,9 +165,9 @@ Result<void> ClusterChange::withdraw() {
   return {};
 }
 
-void ClusterChange::undone(const std::string& why) {
+void ClusterChange::undone(const std::string& why, const SharedErrorDetails& failure) {
   warn("change " + std::to_string(change_.id) + " was undone: " + why);
-  log_end({.job = job_.id, .change = change_.id, .why = why, .ended_ms = job_.environment.wall_clock_ms(), .failure = failure_});
+  log_end({.job = job_.id, .change = change_.id, .why = why, .ended_ms = job_.environment.wall_clock_ms(), .failure = failure});
 }
 
 void ClusterChange::log_end(const command::EndChange& end) {

@@ -85,7 +85,7 @@ class ClusterChange final : private ChangeEnvironment {
   std::vector<OperatorFigures> operators() const override;
   void warn(const std::string& text) override { job_.environment.warn(job_.id, text); }
   void entered(const std::string& state) override { job_.log(command::EnterStage{job_.id, change_.id, state}); }
-  void undone(const std::string& why) override;
+  void undone(const std::string& why, const SharedErrorDetails& failure) override;
 
   bool is_pending(std::uint64_t change) const { return !job_.record().pending.empty() && job_.record().pending.front().id == change; }
   bool backfills() const { return backfill_ && driver_.stage() != Stage::Idle; }
@@ -108,7 +108,6 @@ class ClusterChange final : private ChangeEnvironment {
   PendingChange change_;  // the driver's current or last change
   std::optional<BackfillDriver> backfill_;
   std::uint64_t absorbed_attempt_ = 0;  // the last attempt whose failure counted against a backfill
-  SharedErrorDetails failure_;          // while the driver decides whether it undoes the change
   std::optional<Prepared> prepared_;
 };
 

@@ -139,18 +139,18 @@ void ChangeDriver::settle() {
 }
 
 bool ChangeDriver::absorbs(const TaskFailure& failure, ProcessingTime now) {
-  if (stage_ == Stage::Settling && supervisor_.phase() != JobSupervisor::Phase::Stopping) undo(describe(failure), now);
+  if (stage_ == Stage::Settling && supervisor_.phase() != JobSupervisor::Phase::Stopping) undo(describe(failure), now, failure.details);
   return undone_attempt_ == supervisor_.attempt();
 }
 
-void ChangeDriver::undo(const std::string& why, ProcessingTime now) {
+void ChangeDriver::undo(const std::string& why, ProcessingTime now, const SharedErrorDetails& failure) {
   if (stage_ == Stage::Idle) return;
   if (stage_ == Stage::Settling) {
     undone_attempt_ = supervisor_.attempt();
     supervisor_.moves("it continues unchanged", now);
   }
   finish();
-  environment_.undone(why);
+  environment_.undone(why, failure);
 }
 
 void ChangeDriver::fall_back_to(Stage stage) {

@@ -33,7 +33,8 @@ class ChangeEnvironment {
   virtual void warn(const std::string& text) = 0;
   /// Reports the user-visible state of the change: preparing, copying, shadowing, switching or settling.
   virtual void entered(const std::string& state) = 0;
-  virtual void undone(const std::string& why) = 0;
+  /// `failure` is that of the task whose failure has undone the change, if one has.
+  virtual void undone(const std::string& why, const SharedErrorDetails& failure) = 0;
 };
 
 struct WantedChange {
@@ -84,7 +85,7 @@ class ChangeDriver {
   /// Returns true, and handles the failure, if it counts against the change instead of the job.
   bool absorbs(const TaskFailure& failure, ProcessingTime now);
   /// Aborts the current change, if any. The job continues under its old plan.
-  void undo(const std::string& why, ProcessingTime now);
+  void undo(const std::string& why, ProcessingTime now, const SharedErrorDetails& failure = {});
   /// Completes the change, after its attempt has taken a checkpoint.
   void finish() { fall_back_to(Stage::Idle); }
 

@@ -44,7 +44,7 @@ struct ChangeBench final : ChangeEnvironment {
   std::vector<OperatorFigures> operators() const override { return {{"out", {}, {}, sink_waits}}; }
   void warn(const std::string& text) override { calls.push_back(text); }
   void entered(const std::string& state) override { states.push_back(state); }
-  void undone(const std::string& why) override { calls.push_back("undone: " + why); }
+  void undone(const std::string& why, const SharedErrorDetails& /*failure*/) override { calls.push_back("undone: " + why); }
 
   /// What an owner does after each event.
   void advance(Duration by = Duration(0)) {
