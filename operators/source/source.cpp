@@ -11,6 +11,7 @@
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/line_parts.hpp>
 #include <weir/dataflow/operator_clock.hpp>
+#include <weir/dataflow/operator_metrics.hpp>
 #include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
@@ -54,6 +55,11 @@ void ReadSplits::open(OperatorContext& context) {
 void ReadSplits::set_demand(const SourceDemand& demand) { demand_ = std::make_unique<const SourceDemand>(demand); }
 
 SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
+  if (!suspension_.empty()) {
+    if (OperatorMetrics* metrics = context_->metrics()) metrics->show_wait(suspension_);
+    on_paused();
+    return {Poll::State::Wait, {}};
+  }
   if (!demand_) return poll_splits(max_records);
   const LimitState limit = demand_->state();
   if (limit >= LimitState::Reached) return {Poll::State::End, {}};
@@ -126,7 +132,7 @@ void ReadSplits::before_snapshot(CheckpointId checkpoint) {
   task_splits_.store();
   if (finishes_job(*context_) && !demand_) final_checkpoint_ = checkpoint;
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
-  if (listener != nullptr && context_->checkpointed() && (control_ == nullptr || control_->commits()))
+  if (listener != nullptr && context_->checkpointed() && commits_ && (control_ == nullptr || control_->commits()))
     listener->on_snapshot(checkpoint, task_splits_.positions());
 }
 

@@ -38,6 +38,10 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   TaskSplits& task_splits() { return task_splits_; }
   /// Makes the source end when the limits that read it are reached. Call it before open().
   void set_demand(const SourceDemand& demand);
+  /// Makes the source keep its positions and read nothing. The job's health shows the reason.
+  void suspend(std::string reason) { suspension_ = std::move(reason); }
+  /// For a second reader of a table: the server is told only the positions of the first.
+  void withhold_commits() { commits_ = false; }
 
  private:
   struct Read {
@@ -91,6 +95,8 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   std::unique_ptr<AnySource> source_;
   OperatorContext* context_ = nullptr;
   SplitControl* control_ = nullptr;
+  std::string suspension_;
+  bool commits_ = true;
   std::unique_ptr<const SourceDemand> demand_;  // null if all records are needed
   CheckpointId final_checkpoint_ = 0;           // with which the job finishes after reading all input
   TaskSplits task_splits_;

@@ -146,11 +146,10 @@ sql::DefinitionPlan CatalogJobs::plan(const std::string& statement, const std::s
   return api::from_json<sql::DefinitionPlan>(planned->printed).or_throw();
 }
 
-SuspensionPlan CatalogJobs::plan_suspension(const api::JobInfo& failed, const std::vector<wire::JobFailure>& further) {
-  JobFailures all{{{failed.message, failed.details.value_or(ErrorDetails())}}};
-  all.failures.insert(all.failures.end(), further.begin(), further.end());
+SuspensionPlan CatalogJobs::plan_suspension(const api::JobInfo& failed, const wire::ViewJob& stored) {
+  const FailedDataflow dataflow{{failed.message, failed.details.value_or(ErrorDetails())}, stored};
   const api::ScriptRequest request{
-      .script = api::to_json(all), .name = bundles_.file(failed.bundle).or_throw().string(), .options = failed.options};
+      .script = api::to_json(dataflow), .name = bundles_.file(failed.bundle).or_throw().string(), .options = failed.options};
   const auto planned = retry_while_busy([&] { return scripts_.plan_suspension(request); });
   throw_script_errors(*planned);
   return api::from_json<SuspensionPlan>(planned->printed).or_throw();

@@ -30,7 +30,7 @@ class CatalogJobs {
     bool replaces = false;                  // as in sql::DefinitionOptions
   };
   sql::DefinitionPlan plan(const std::string& statement, const std::string& owner, const PlanContext& context);
-  SuspensionPlan plan_suspension(const api::JobInfo& failed, const std::vector<wire::JobFailure>& further);
+  SuspensionPlan plan_suspension(const api::JobInfo& failed, const wire::ViewJob& stored);
   /// These two store the bundle of a job that maintains views.
   api::SubmitRequest pack_dataflow(const Dataflow& dataflow, const std::string& script);
   api::SubmitRequest pack_view_script(const CatalogObject& view, const std::string& script);

@@ -16,6 +16,23 @@ bool reads_source(const CatalogLinks& job, const std::string& source) {
   return std::ranges::any_of(job.defines, [&](const CatalogObject& view) { return std::ranges::count(view.sources, source) > 0; });
 }
 
+void end_suspension(CatalogObject& view) {
+  view.failure.clear();
+  view.layout.clear();
+  view.is_partial = view.follows_failure = false;
+  view.pause = 0;
+}
+
+/// The new definition continues with the readers of the old one. These stay paused until the other failed views are corrected too.
+CatalogObject altered(const CatalogObject& old, CatalogObject view) {
+  view.own_readers = old.own_readers;
+  if (old.pause == 0) return view;
+  view.failure = old.failure;
+  view.pause = old.pause;
+  view.follows_failure = true;
+  return view;
+}
+
 /// An edit resumes its view, and then the views that were suspended only because of it.
 void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> resumed) {
   std::set<std::string> suspended;
@@ -26,12 +43,10 @@ void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> 
     const auto reads_one_of = [&](const std::set<std::string>& keys) {
       return std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); });
     };
-    return view.follows_failure && reads_one_of(resumed) && !reads_one_of(suspended);
+    return view.follows_failure && view.pause == 0 && reads_one_of(resumed) && !reads_one_of(suspended);
   };
   for (auto view = std::ranges::find_if(views, can_resume); view != views.end(); view = std::ranges::find_if(views, can_resume)) {
-    view->failure.clear();
-    view->layout.clear();
-    view->is_partial = view->follows_failure = false;
+    end_suspension(*view);
     resumed.insert(view->key());
     suspended.erase(view->key());
   }
@@ -153,7 +168,7 @@ class DataflowChooser {
     const auto is_exclusive_edit = [&](const ViewEdit& edit) {
       return !job.is_dataflow() && job.defined(edit.view.key()) != nullptr && has_exclusive(edit.view);
     };
-    const auto is_suspended = [](const CatalogObject& view) { return !view.failure.empty(); };
+    const auto is_suspended = [](const CatalogObject& view) { return !view.failure.empty() || !view.own_readers.empty(); };
     return std::ranges::any_of(job.defines, has_exclusive) || std::ranges::any_of(job.defines, is_suspended) ||
            std::ranges::any_of(edits_, is_exclusive_edit) ||
            std::ranges::any_of(all_, [&](const CatalogLinks& user) { return !has(merged, &user) && uses_any_of(user, {&job}); });
@@ -189,8 +204,10 @@ class DataflowChooser {
         continue;
       }
       if (old != made.views.end() && !old->failure.empty()) resumed.insert(old->key());
-      (old != made.views.end() ? *old : made.views.emplace_back()) = edit.view;
+      if (old == made.views.end()) made.views.push_back(edit.view);
+      else *old = altered(*old, edit.view);
     }
+    made.resume_paused();
     resume_dependents(made.views, std::move(resumed));
     return made;
   }
@@ -203,6 +220,16 @@ class DataflowChooser {
 };
 
 }  // namespace
+
+void Dataflow::resume_paused() {
+  std::set<std::uint64_t> unresolved;
+  for (const CatalogObject& view : views) {
+    if (!view.follows_failure) unresolved.insert(view.pause);
+  }
+  for (CatalogObject& view : views) {
+    if (view.pause != 0 && !unresolved.contains(view.pause)) end_suspension(view);
+  }
+}
 
 DataflowChoices dataflows_for(const ViewEdits& edits, const std::vector<CatalogLinks>& all, const std::set<std::uint64_t>& ended) {
   return DataflowChooser(edits, all, ended).run();

@@ -20,6 +20,9 @@ struct Dataflow {
   std::uint64_t first_unseen_job = 0;                // as in CatalogLinks
 
   static Dataflow of(const CatalogLinks& links) { return {links.job, links.job_name, links.defines, {links.version()}}; }
+
+  /// Resumes the views that were paused together, once each failed one among them has been altered or dropped.
+  void resume_paused();
 };
 
 struct DataflowChoices {

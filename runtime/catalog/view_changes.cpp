@@ -8,6 +8,7 @@
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/state_effects.hpp>
+#include <weir/node/backfill_request.hpp>
 #include <weir/shell/catalog_failure.hpp>
 #include <weir/sql/syntax_text.hpp>
 #include <weir/sql/upgrade_settings.hpp>
@@ -27,6 +28,12 @@ std::uint32_t probation_ms_of(const std::string& value) {
   return static_cast<std::uint32_t>(time->count());
 }
 
+/// The upgrade refuses a setting that is no mode.
+BackfillMode backfill_mode_of(const ViewEdit& edit) {
+  const auto mode = edit.settings.find(backfill::kModeOption);
+  return mode == edit.settings.end() ? BackfillMode::Auto : parse_backfill_mode(mode->second).value_or(BackfillMode::Auto);
+}
+
 /// A rollback would undo a statement because an unrelated view has failed. So only a job with one view has a probation by default.
 api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const Dataflow& dataflow, const ViewEdits& edits) {
   api::ChangeRequest request{.bundle = packed.bundle, .alone = true, .token = cli::new_token()};
@@ -34,8 +41,7 @@ api::ChangeRequest view_upgrade_request(const api::SubmitRequest& packed, const 
   std::map<std::string, std::string> settings;
   for (const ViewEdit& edit : edits) {
     settings.insert(edit.settings.begin(), edit.settings.end());
-    const auto mode = edit.settings.find(backfill::kModeOption);
-    if (edit.old_definition == edit.view.definition && mode != edit.settings.end() && (mode->second == "on" || mode->second == "retained"))
+    if (edit.old_definition == edit.view.definition && is_requested(backfill_mode_of(edit)))
       (request.rebuild ? *request.rebuild : request.rebuild.emplace()).push_back(edit.view.name);
   }
   for (const auto& [key, value] : settings) {
@@ -75,11 +81,26 @@ bool is_obstacle_to_sharing(const CatalogFailure& failure) {
   return is_refusal(failure) && state != sqlstate::kSerializationFailure.code && state != sqlstate::kDuplicateTable.code;
 }
 
+/// Throws Failure if the upgrade needs a backfill and has none.
+void require_backfill(const CatalogJobs::Upgrade& upgrade) {
+  for (const api::Note& note : upgrade.change.details.value_or(StateNotes())) {
+    if (note.is(note_code::kNoBackfill)) throw Failure(in_sql_terms({note.text, flag_terms({note})}).message);
+  }
+}
+
 bool creates_views(const ViewEdits& edits) { return std::ranges::all_of(edits, &ViewEdit::creates); }
 
 bool accepts_missing_history(const ViewEdit& edit) {
-  const auto mode = edit.settings.find(backfill::kModeOption);
-  return mode != edit.settings.end() && (mode->second == "retained" || mode->second == "off");
+  const BackfillMode mode = backfill_mode_of(edit);
+  return mode == BackfillMode::Retained || mode == BackfillMode::Off;
+}
+
+/// Returns a notice if an altered view still waits for another one with which it was paused, or else an empty string.
+std::string remaining_suspension(const Dataflow& dataflow, const CatalogObject& altered) {
+  const auto view = std::ranges::find(dataflow.views, altered.key(), &CatalogObject::key);
+  if (view == dataflow.views.end() || view->pause == 0) return {};
+  const auto is_cause = [&](const CatalogObject& other) { return other.pause == view->pause && !other.follows_failure; };
+  return view->label() + " stays suspended until '" + std::ranges::find_if(dataflow.views, is_cause)->name + "' is altered or dropped";
 }
 
 std::string undone_prefix(const ViewEdits& edits) {
@@ -109,6 +130,29 @@ void ViewChanges::apply(const ViewEdits& edits) {
     jobs_.notices().push_back("the view does not join job " + std::to_string(choices.ended_neighbor) + ", which is not running; " +
                               "after you have started that job, ALTER MATERIALIZED VIEW ... SET ('dataflow' = 'shared') moves it there");
   });
+  if (!creates_views(edits)) rejoin(std::ranges::find_if_not(edits, &ViewEdit::creates)->view.job);
+}
+
+void ViewChanges::rejoin(std::uint64_t job) try {
+  retry_while_overtaken([&] {
+    const std::vector<CatalogLinks> all = catalog_.job_links();
+    const auto links = std::ranges::find(all, job, &CatalogLinks::job);
+    if (links == all.end()) return;
+    Dataflow joined = Dataflow::of(*links);
+    for (CatalogObject& view : joined.views) {
+      if (view.pause == 0) view.own_readers.clear();
+    }
+    if (std::ranges::equal(joined.views, links->defines, {}, &CatalogObject::own_readers, &CatalogObject::own_readers)) return;
+    api::ChangeRequest request = view_upgrade_request(pack(joined, {}), joined, {});
+    request.dry_run = true;
+    require_backfill(request_upgrade(joined, request));
+    request.dry_run = false;
+    CatalogJobs::Upgrade upgrade = request_upgrade(joined, request);
+    upgrade.reports_caveats = false;
+    jobs_.await_upgrade(upgrade, "it has not caught up");
+  });
+} catch (const Failure& failure) {
+  jobs_.notices().push_back(std::string("a resumed view still reads its tables apart from the other views: ") + failure.what());
 }
 
 void ViewChanges::apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits) {
@@ -182,9 +226,7 @@ std::optional<std::string> ViewChanges::obstacle_to_move(std::uint64_t job) {
   try {
     CatalogJobs::Upgrade rebuild = request_upgrade(Dataflow::of(*links), request);
     rebuild.reports_caveats = false;
-    for (const api::Note& note : rebuild.change.details.value_or(StateNotes())) {
-      if (note.is(note_code::kNoBackfill)) throw Failure(in_sql_terms({note.text, flag_terms({note})}).message);
-    }
+    require_backfill(rebuild);
     if (request.dry_run != true) jobs_.await_upgrade(rebuild, "they were not rebuilt");
   } catch (const Failure&) {
     const CatalogFailure failure = current_catalog_failure();
@@ -236,6 +278,9 @@ void ViewChanges::run_separately(const Dataflow& dataflow, const ViewEdits& edit
   if (dataflow.views.size() > 1) {
     for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
   }
+  for (const ViewEdit& edit : edits) {
+    if (std::string notice = remaining_suspension(dataflow, edit.view); !notice.empty()) jobs_.notices().push_back(std::move(notice));
+  }
   if (dataflow.job == 0) return jobs_.await_input(start_job(dataflow, packed), std::ranges::any_of(edits, &ViewEdit::reads_topic));
   const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
     for (const ViewEdit& edit : edits) {
@@ -271,7 +316,9 @@ CatalogJobs::Upgrade ViewChanges::request_upgrade(const Dataflow& dataflow, cons
 }
 
 bool ViewChanges::drop(std::uint64_t job, const std::set<std::string>& keys) {
-  return retry_while_overtaken([&] { return drop_once(job, keys); });
+  const bool is_cancelled = retry_while_overtaken([&] { return drop_once(job, keys); });
+  if (!is_cancelled) rejoin(job);
+  return is_cancelled;
 }
 
 bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys) {
@@ -295,6 +342,7 @@ bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys
     if (is_dropped(view)) states.push_back(std::string(kViewPrefix) + view.name);
   }
   std::erase_if(rest.views, is_dropped);
+  rest.resume_paused();
   api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});
   request.drop_state = std::move(states);
   const CatalogJobs::Upgrade upgrade = request_upgrade(rest, request);
@@ -306,7 +354,7 @@ bool ViewChanges::drop_once(std::uint64_t job, const std::set<std::string>& keys
 void ViewChanges::suspend(const CatalogLinks& failed, const wire::ViewJob& stored) {
   retire_superseded();
   const api::JobInfo job = jobs_.info_of(failed.job);
-  SuspensionPlan plan = jobs_.plan_suspension(job, stored.undone_suspensions);
+  SuspensionPlan plan = jobs_.plan_suspension(job, stored);
   const CatalogLinks affected = parse_links(plan.links).or_throw();
   Dataflow rest = Dataflow::of(failed);
   for (CatalogObject& view : rest.views) {
@@ -314,15 +362,18 @@ void ViewChanges::suspend(const CatalogLinks& failed, const wire::ViewJob& store
     if (suspended == nullptr) continue;
     view.failure = suspended->failure;
     view.layout = suspended->layout;
-    view.is_partial = !stored.is_cut;
+    view.is_partial = suspended->is_partial;
     view.follows_failure = suspended->follows_failure;
+    view.pause = suspended->pause;
+    view.own_readers = suspended->own_readers;
   }
   api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});
   request.token->insert(0, wire::kSuspensionToken);
   // If the other views need no backfill, all state that the new plan lacks belongs to the suspended ones.
   request.dry_run = true;
-  for (const api::Note& note : jobs_.request_upgrade(failed.job, request).change.details.value_or(StateNotes())) {
-    if (note.is(note_code::kNoBackfill)) throw Failure(note.text);
+  const CatalogJobs::Upgrade tried = jobs_.request_upgrade(failed.job, request);
+  require_backfill(tried);
+  for (const api::Note& note : tried.change.details.value_or(StateNotes())) {
     if (note.is(note_code::kRemoved)) plan.operators.push_back(note.subject);
   }
   request.drop_state = std::move(plan.operators);

@@ -33,6 +33,8 @@ class ViewChanges {
   /// Waits until the jobs that are involved have no change in progress.
   DataflowChoices choose(const ViewEdits& edits);
   void apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits);
+  /// Lets the views that have resumed catch up with the others, and drops their own readers. If it cannot, it only adds a notice.
+  void rejoin(std::uint64_t job);
   bool drop_once(std::uint64_t job, const std::set<std::string>& keys);
   /// If the request is refused and one of the dataflow's jobs has changed meanwhile, the statement begins again.
   CatalogJobs::Upgrade request_upgrade(const Dataflow& dataflow, const api::ChangeRequest& request,

@@ -36,6 +36,8 @@ void append_link_details(std::string& text, const CatalogObject& view) {
   if (!view.layout.empty()) append_link_record(text, {"A", "layout", view.layout});
   if (view.is_partial) append_link_record(text, {"A", "partial", "true"});
   if (view.follows_failure) append_link_record(text, {"A", "follows", "true"});
+  if (view.pause != 0) append_link_record(text, {"A", "pause", std::to_string(view.pause)});
+  for (const auto& [table, number] : view.own_readers) append_link_record(text, {"A", "reader", std::to_string(number) + " " + table});
 }
 
 /// Ignores the details of later releases.
@@ -46,6 +48,9 @@ void add_link_detail(CatalogObject& view, const std::string& name, const std::st
   if (name == "layout") view.layout = value;
   if (name == "partial") view.is_partial = true;
   if (name == "follows") view.follows_failure = true;
+  if (name == "pause") view.pause = parse_whole<std::uint64_t>(value).value_or(0);
+  if (const std::size_t space = value.find(' '); name == "reader" && space != std::string::npos)
+    view.own_readers[value.substr(space + 1)] = parse_whole<std::uint64_t>(value.substr(0, space)).value_or(0);
 }
 
 void append_linked_objects(std::string& text, const std::string& role, const std::vector<CatalogObject>& objects) {
@@ -95,7 +100,10 @@ const CatalogObject* CatalogLinks::defined(const std::string& key) const {
 
 CatalogLinks::Version CatalogLinks::version() const {
   Version made{job};
-  for (const CatalogObject& view : defines) made.digest = hash_join(made.digest, hash_bytes(view.definition + view.failure));
+  for (const CatalogObject& view : defines) {
+    made.digest = hash_join(made.digest, hash_bytes(view.definition + view.failure));
+    for (const auto& [table, number] : view.own_readers) made.digest = hash_join(made.digest, number);
+  }
   return made;
 }
 

@@ -4,7 +4,8 @@
 //
 //   links  := job "," name "," ";" (("D" | "U") "," object ";" detail*)* ("R," job "," digest ",;")*     defined, used and replaced
 //   object := kind "," name "," owner "," job "," definition "," (column "," type ",")*        the texts are percent-encoded
-//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial" | "follows") "," value ",;"
+//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial" | "follows" | "pause" | "reader") "," value ",;"
+//   value  := number " " table                                                                 of a "reader"
 //   list   := (links "\n")*
 //
 // Only a dataflow has details and replaced links, which releases before 0.22 cannot read. A dataflow is a job that maintains stored
@@ -19,6 +20,7 @@
 
 #include <weir/base/result.hpp>
 #include <weir/base/sql_states.hpp>
+#include <weir/dataflow/own_readers.hpp>
 
 namespace weir {
 
@@ -48,7 +50,9 @@ struct CatalogObject {
   std::string failure = {};               // if not empty, why it is suspended: it keeps its rows, but no longer changes
   std::string layout = {};                // of the rows of a suspended view; see sql/suspended_view.hpp
   bool is_partial = false;                // it was suspended at a checkpoint that queries must not see
-  bool follows_failure = false;           // it is suspended only because it reads a suspended view
+  bool follows_failure = false;           // it is suspended only because another view is
+  std::uint64_t pause = 0;                // if not 0, it keeps its operators, and resumes with the other views that have this number
+  OwnReaders own_readers = {};            // see sql/paused_views.hpp
 
   bool is_relation() const { return kind != Kind::Function && kind != Kind::Secret; }
   bool is_of_script() const { return kind == Kind::MaterializedView && definition.empty(); }

@@ -88,4 +88,10 @@ std::optional<std::string> JobGraph::source_without_event_time(NodeId node) cons
   return source;
 }
 
+std::set<std::string> node_names(const JobGraph& graph) {
+  std::set<std::string> names;
+  for (const GraphNode& node : graph.nodes) names.insert(node.name);
+  return names;
+}
+
 }  // namespace weir

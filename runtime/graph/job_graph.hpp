@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <typeinfo>
 #include <vector>
@@ -166,5 +167,7 @@ struct JobGraph {
   /// A source whose records come to this node without event times; nothing when some of those that come may have one.
   std::optional<std::string> source_without_event_time(NodeId node) const;
 };
+
+std::set<std::string> node_names(const JobGraph& graph);
 
 }  // namespace weir

@@ -99,17 +99,33 @@ std::vector<std::string> incomplete_results_of(const Options& options) {
   return backfill::incomplete_results(backfill_option(options, backfill::kSinksOption));
 }
 
-std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const Options& options) {
+std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const BackfilledJob& job) {
   std::string obstacle;
   sql::run_on_deep_stack([&] {
     const sql::ScriptVersion old(before, state_outlines_of(before));
     const sql::ScriptVersion now(after, state_outlines_of(after));
-    const std::string backend = options.has(kStateBackendOption) ? backfill_option(options, kStateBackendOption) : "";
+    const std::string backend = backfill_option(job.options, kStateBackendOption);
     const sql::BackfillPlan plan =
         sql::plan_backfill({old, now, {}}, {.requested = true, .backend = parse_state_backend(backend, "").or_throw()});
     obstacle = plan.runs() ? missing_history(plan) : plan.obstacle;
+    for (const auto& [table, history] : plan.of_new.tables) {
+      if (obstacle.empty() && std::ranges::count(job.lost_inputs, now.name(now.source(*table))) > 0)
+        obstacle = "files of " + title_of(*table) + " were removed or replaced";
+    }
   });
   return obstacle;
+}
+
+std::string changed_state(const sql::PlannedJob& before, const sql::PlannedJob& after) {
+  std::string name;
+  sql::run_on_deep_stack([&] {
+    const sql::ScriptVersion old(before, state_outlines_of(before));
+    const sql::ScriptVersion now(after, state_outlines_of(after));
+    const sql::PlanDifference plans(old, now, {});
+    const auto found = std::ranges::find_if(now.all(), [&](const sql::RelationPtr& one) { return plans.changed().contains(one.get()); });
+    if (found != now.all().end()) name = now.name(now.states(**found).back());
+  });
+  return name;
 }
 
 JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& job, const Options& options, const BundlePlanner& plan) {

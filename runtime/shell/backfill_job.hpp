@@ -16,7 +16,15 @@ JobGraph graph_with_backfill(const ScriptBundle& bundle, const sql::ScriptJob& j
 /// Returns the views and sinks that have missed a backfill, given the options of a job on a cluster.
 std::vector<std::string> incomplete_results_of(const Options& options);
 
+struct BackfilledJob {
+  const Options& options;
+  const std::vector<std::string>& lost_inputs;  // as in wire::ViewJob
+};
+
 /// Returns why a requested backfill could not lead from one plan of a job to the other, or an empty string.
-std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const Options& options);
+std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const BackfilledJob& job);
+
+/// Returns the name of a state that the second plan cannot take over from the first, or an empty string.
+std::string changed_state(const sql::PlannedJob& before, const sql::PlannedJob& after);
 
 }  // namespace weir::shell

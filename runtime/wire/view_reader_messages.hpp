@@ -24,7 +24,6 @@ WEIR_LAZY_RECORD(ViewQuestions, questions);
 /// The leader answers this path with ViewJobs. With a job's id appended, it returns the views' part of the job's latest manifest.
 inline constexpr std::string_view kViewJobsPath = "/internal/views";
 
-/// A job that is active or has failed.
 /// Begins the token of an upgrade that suspends failed views.
 inline constexpr std::string_view kSuspensionToken = "suspension-";
 
@@ -34,6 +33,7 @@ struct JobFailure {
 };
 WEIR_LAZY_RECORD(JobFailure, message, details);
 
+/// A job that is active or has failed.
 struct ViewJob {
   std::uint64_t id = 0;
   std::string name = {};
@@ -46,8 +46,10 @@ struct ViewJob {
   std::map<std::string, std::string> stale = {};    // a notice for each view that no longer follows its tables
   std::vector<std::string> partial = {};            // those among them that cannot be read
   std::vector<JobFailure> undone_suspensions = {};  // why the latest attempts to suspend its failed views were undone
+  std::vector<std::string> lost_inputs = {};        // if it has failed: the sources of which files were removed after they were read
 };
-WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale, partial, undone_suspensions);
+WEIR_LAZY_RECORD(ViewJob, id, name, status, has_failed, checkpoint, is_cut, views, incomplete, stale, partial, undone_suspensions,
+                 lost_inputs);
 
 struct ViewJobs {
   std::vector<ViewJob> jobs;

@@ -25,6 +25,7 @@
 #include <weir/base/release_series.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/lookup_tables.hpp>
+#include <weir/dataflow/own_readers.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/graph/keyed_sinks.hpp>
 #include <weir/record/enum_schema.hpp>
@@ -404,7 +405,7 @@ class Worker {
 
   void read_lists() {
     if (const auto lists = lists_->next(); !lists.empty()) return tell_node(wire::ReadParts{.parts = names_of_parts(lists)});
-    Manifest manifest = std::exchange(lists_, std::nullopt).value().finish().or_throw();
+    Manifest manifest = with_continued_readers(std::exchange(lists_, std::nullopt).value().finish().or_throw(), node_names(plan_->graph));
     if (!deployed_) {
       attempt_->follow(manifest);
       return copy_on();

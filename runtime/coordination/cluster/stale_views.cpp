@@ -7,6 +7,13 @@
 namespace weir {
 namespace {
 
+std::string own_cause_of(const CatalogObject& view) {
+  if (view.failure.empty())
+    return view.own_readers.empty() ? "" : "'" + view.name + "' has yet to catch up with the other views of its job";
+  const std::string failed = view.pause != 0 && view.follows_failure ? "a view that is suspended with '" : "the query of '";
+  return failed + view.name + "' has failed; SHOW CREATE MATERIALIZED VIEW shows the error";
+}
+
 class StaleViewFinder {
  public:
   explicit StaleViewFinder(const ClusterState& state) : state_(state) {
@@ -16,7 +23,7 @@ class StaleViewFinder {
       for (CatalogObject& view : links->defines) view.job = id;
       for (const CatalogLinks& part : links->by_object()) {
         for (const CatalogObject& view : part.defines)
-          views_[{id, view.key()}] = {view.name, !view.failure.empty(), view.is_partial, part.uses};
+          views_[{id, view.key()}] = {view.name, own_cause_of(view), view.is_partial, part.uses};
       }
     }
   }
@@ -33,7 +40,7 @@ class StaleViewFinder {
  private:
   struct View {
     std::string name;
-    bool is_suspended = false;
+    std::string own_cause;  // apart from the views that it reads
     bool is_partial = false;
     std::vector<CatalogObject> uses = {};
     std::optional<std::string> cause = {};  // once it is known; empty if the view is current
@@ -59,8 +66,7 @@ class StaleViewFinder {
       const std::string cause = found == views_.end() ? cause_in_job(used) : cause_of(found->second);
       if (!cause.empty()) return view.cause.emplace(cause);
     }
-    if (view.is_suspended) view.cause = "the query of '" + view.name + "' has failed; SHOW CREATE MATERIALIZED VIEW shows the error";
-    return *view.cause;
+    return view.cause.emplace(view.own_cause);
   }
 
   const ClusterState& state_;

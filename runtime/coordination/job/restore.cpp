@@ -94,8 +94,7 @@ class Restorer {
       throw Failure("the checkpoint has " + std::to_string(stored_.key_groups) + " key groups and the job " +
                     std::to_string(plan_.options.key_groups) + "; a job's number of key groups cannot be changed");
     }
-    std::set<std::string> names;
-    for (const GraphNode& node : plan_.graph.nodes) names.insert(node.name);
+    const std::set<std::string> names = node_names(plan_.graph);
     for (const auto& [name, op] : stored_.operators) {
       const bool has_state = std::any_of(op.tasks.begin(), op.tasks.end(), [](const StoredTask& task) {
         return std::any_of(task.chunks.begin(), task.chunks.end(), [](const StateChunk& chunk) {

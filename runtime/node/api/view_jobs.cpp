@@ -3,6 +3,7 @@
 
 #include <weir/actors/view_cut.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/coordination/backfill_state.hpp>
 #include <weir/coordination/stale_views.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/drift_gauges.hpp>
@@ -58,6 +59,7 @@ void get_view_jobs(const LeaderCall& asked) {
     job.is_cut = is_cut_through_views(record.manifests.front());
     for (const OperatorParts& stored : record.manifests.front().operators) {
       if (stored.name.starts_with(kViewPrefix)) job.views.push_back(stored.name.substr(kViewPrefix.size()));
+      if (record.failed() && backfill::has_lost_input(record.manifests.front(), stored.name)) job.lost_inputs.push_back(stored.name);
     }
     if (const LiveJob* live = asked.control.live(id); live == nullptr || !has_stale_rows(*live)) continue;
     const std::string cause =

@@ -23,6 +23,14 @@ bool needs_consent(const api::StateEffects& plain, const std::vector<std::string
 
 }  // namespace
 
+std::optional<BackfillMode> parse_backfill_mode(std::string_view text) {
+  if (text == "auto") return BackfillMode::Auto;
+  if (text == "on") return BackfillMode::On;
+  if (text == "retained") return BackfillMode::Retained;
+  if (text == "off") return BackfillMode::Off;
+  return std::nullopt;
+}
+
 Result<void> refuse_backfill_options(const std::map<std::string, std::string>& options) {
   for (const auto& [name, value] : options) {
     if (backfill::is_option(name)) return Error{"the option '" + name + "' cannot be set by this request"};
@@ -36,11 +44,11 @@ Result<BackfillRequest> BackfillRequest::take_from(api::ChangeRequest& request) 
     for (const char* name : {backfill::kModeOption, backfill::kRateOption}) given.insert(request.options.extract(name));
   }
   if (const auto allowed = refuse_backfill_options(request.options); !allowed) return allowed.error();
-  const std::string& mode = given.try_emplace(backfill::kModeOption, "auto").first->second;
-  if (mode != "auto" && mode != "on" && mode != "off" && mode != "retained")
-    return Error{"backfill must be auto, on, retained or off, not '" + mode + "'"};
+  const std::string& written = given.try_emplace(backfill::kModeOption, "auto").first->second;
+  const std::optional<BackfillMode> mode = parse_backfill_mode(written);
+  if (!mode) return Error{"backfill must be auto, on, retained or off, not '" + written + "'"};
   BackfillRequest made;
-  made.choices_ = {.requested = mode == "on" || mode == "retained", .retained = mode == "retained"};
+  made.choices_ = {.requested = is_requested(*mode), .retained = mode == BackfillMode::Retained};
   if (const auto rate = given.find(backfill::kRateOption); rate != given.end()) {
     made.choices_.rate = parse_whole<std::uint32_t>(rate->second);
     if (made.choices_.rate.value_or(0) == 0)
@@ -48,11 +56,11 @@ Result<BackfillRequest> BackfillRequest::take_from(api::ChangeRequest& request) 
   }
   if (request.accept) made.choices_.accepted = *request.accept;
   if (request.rebuild && !request.rebuild->empty()) {
-    if (mode == "off") return Error{"a rebuild needs a backfill"};
+    if (mode == BackfillMode::Off) return Error{"a rebuild needs a backfill"};
     made.choices_.rebuild = *request.rebuild;
     made.choices_.requested = true;
   }
-  made.is_declined_ = mode == "off";
+  made.is_declined_ = mode == BackfillMode::Off;
   if (made.choices_.requested) made.obstacle_ = "the job is not a SQL script that this node has";
   return made;
 }

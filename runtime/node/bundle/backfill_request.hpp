@@ -10,6 +10,12 @@
 
 namespace weir {
 
+/// The values of backfill::kModeOption.
+enum class BackfillMode : std::uint8_t { Auto, On, Retained, Off };
+
+std::optional<BackfillMode> parse_backfill_mode(std::string_view text);
+inline bool is_requested(BackfillMode mode) { return mode == BackfillMode::On || mode == BackfillMode::Retained; }
+
 class BackfillRequest {
  public:
   /// Removes the user's choices about the backfill from the request's options.

@@ -3,86 +3,28 @@
 #include <algorithm>
 #include <ranges>
 
-#include <weir/base/error_codes.hpp>
 #include <weir/base/exception_text.hpp>
-#include <weir/node/admin_api.hpp>
+#include <weir/dataflow/state_effects.hpp>
+#include <weir/node/api_json.hpp>
 #include <weir/node/bundle.hpp>
+#include <weir/shell/affected_views.hpp>
 #include <weir/shell/backfill_job.hpp>
 #include <weir/shell/sql_support.hpp>
 #include <weir/sql/job_relations.hpp>
-#include <weir/sql/optimiser.hpp>
+#include <weir/sql/paused_views.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/sink.hpp>
 #include <weir/sql/suspended_view.hpp>
+
+namespace weir::api {
+WEIR_API_TYPE(shell::FailedDataflow)
+WEIR_API_TYPE(shell::SuspensionPlan)
+}  // namespace weir::api
 
 namespace weir::shell {
 namespace {
 
 constexpr std::size_t kLongestStoredFailure = 2000;  // bytes; each suspended view has a copy in the replicated state
-
-/// Returns the operator with this name and all operators downstream of it. Edges are in the order of their receivers.
-std::set<NodeId> operators_after(const JobGraph& graph, const std::string& name) {
-  const auto failed = std::ranges::find(graph.nodes, name, &GraphNode::name);
-  std::set<NodeId> found{static_cast<NodeId>(failed - graph.nodes.begin())};
-  for (const GraphEdge& edge : graph.edges) {
-    if (found.contains(edge.from)) found.insert(edge.to);
-  }
-  return found;
-}
-
-std::string key_of_view(const sql::Sink& view) { return CatalogObject{CatalogObject::Kind::MaterializedView, view.name()}.key(); }
-
-/// Whether the sink reads the table that is at fault. Unless `column` is empty, it must also need that column.
-bool reads_table(const sql::RelationPtr& sink, const std::string& table, const std::string& column) {
-  std::map<const sql::Relation*, std::set<std::uint32_t>> wanted;
-  const sql::Relations relations = sql::inputs_first({sink});
-  for (const sql::RelationPtr& relation : std::views::reverse(relations)) {
-    const std::set<std::uint32_t>& own = wanted[relation.get()];
-    const std::vector<sql::ColumnList> needed = relation->needs({own.begin(), own.end()});
-    for (std::size_t input = 0; input < needed.size(); ++input)
-      wanted[&relation->input(input)].insert(needed[input].begin(), needed[input].end());
-    const auto* scan = dynamic_cast<const sql::Scan*>(relation.get());
-    if (scan == nullptr || scan->table().table.connected.spec().name != table) continue;
-    const auto is_at_fault = [&](std::uint32_t index) {
-      const rows::FieldPath* const path = scan->path_of(index);
-      return path != nullptr && scan->table().fields[path->front()].name == column;
-    };
-    if (column.empty() || std::ranges::any_of(own, is_at_fault)) return true;
-  }
-  return false;
-}
-
-/// Returns the keys of the views that the failed operator feeds. If a shared source names a column, only the views that need it count. If
-/// there are none, as for a column of the key or the watermark, all readers of the table count.
-std::set<std::string> failed_views(const sql::ScriptJob& job, const ErrorDetails& failure) {
-  const sql::JobRelations& relations = *job.planned.relations;
-  const std::set<NodeId> operators = operators_after(job.planned.graph, failure.operator_name);
-  const auto views_if = [&](const auto& condition) {
-    std::set<std::string> keys;
-    for (const sql::RelationPtr& sink : relations.sinks) {
-      if (operators.contains(relations.streams.at(sink.get()).node) && condition(sink))
-        keys.insert(key_of_view(static_cast<const sql::Sink&>(*sink)));
-    }
-    return keys;
-  };
-  for (const std::string& column : {failure.path, std::string()}) {
-    if (failure.code != error_codes::kSourceTableFault) break;
-    std::set<std::string> keys = views_if([&](const sql::RelationPtr& sink) { return reads_table(sink, failure.subject, column); });
-    if (!keys.empty()) return keys;
-  }
-  return views_if([](const sql::RelationPtr& /*sink*/) { return true; });
-}
-
-/// A view that reads a failed one is affected even if it does not use the columns whose computation has failed.
-std::set<std::string> views_affected_by(const sql::ScriptJob& job, const ErrorDetails& failure) {
-  std::set<std::string> keys = failed_views(job, failure);
-  for (std::size_t known = 0; std::exchange(known, keys.size()) != keys.size();) {
-    for (const CatalogObject& view : job.views) {
-      if (std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); })) keys.insert(view.key());
-    }
-  }
-  return keys;
-}
 
 /// Returns the operators that the plan `after` lacks, unless they have served a view that continues.
 std::vector<std::string> operators_of_suspended(const sql::PlannedJob& before, const JobGraph& after, const CatalogLinks& suspended) {
@@ -102,52 +44,142 @@ std::vector<std::string> operators_of_suspended(const sql::PlannedJob& before, c
   return operators;
 }
 
-SuspensionPlan views_to_suspend(const ScriptBundle& bundle, const Options& options, const std::vector<wire::JobFailure>& failures) {
-  const sql::PlannedScript planned = plan_bundle(bundle, options);
-  const sql::ScriptJob& job = *planned.jobs().at(0);
-  const sql::JobRelations& relations = *job.planned.relations;
-  std::map<std::string, std::string> affected;  // with their errors
-  for (const auto& [message, details] : failures) {
-    if (std::ranges::count(job.planned.graph.nodes, details.operator_name, &GraphNode::name) == 0) continue;
-    for (const std::string& key : views_affected_by(job, details))
-      affected.try_emplace(key, sql::shortened(message, kLongestStoredFailure));
-  }
-  if (affected.empty()) throw Failure("the failure is not that of an operator");
-  CatalogLinks suspended;
-  bool has_others = false;
-  for (const sql::RelationPtr& relation : relations.sinks) {
-    const auto& sink = static_cast<const sql::Sink&>(*relation);
-    if (sql::suspended_layout(sink) != nullptr) continue;
-    if (!affected.contains(key_of_view(sink))) {
-      has_others = true;
-      continue;
-    }
-    CatalogObject& view = suspended.defines.emplace_back(*std::ranges::find(job.views, sink.name(), &CatalogObject::name));
-    view.failure = affected.at(view.key());
-    view.follows_failure = std::ranges::any_of(view.reads, [&](const std::string& key) { return affected.contains(key); });
-    view.layout = sink.view_layout(relations.streams.at(&sink.input())).text();
-  }
-  if (!has_others || suspended.defines.empty()) throw Failure("the failure affects all views of the job");
+class SuspensionPlanner {
+ public:
+  SuspensionPlanner(const ScriptBundle& bundle, const Options& options, const FailedDataflow& failed)
+      : bundle_(bundle), options_(options), failed_(failed), script_(plan_bundle(bundle, options)), job_(*script_.jobs().at(0)) {}
 
-  CatalogLinks stored = parse_links(bundle.stored).or_throw();
-  for (CatalogObject& object : stored.defines) {
-    if (const CatalogObject* view = suspended.defined(object.key())) object = *view;
+  SuspensionPlan run() && {
+    add_affected_by(failed_.failure);
+    for (const wire::JobFailure& further : failed_.job.undone_suspensions) add_affected_by(further);
+    if (errors_.empty()) throw Failure("the failure is not that of an operator");
+    CatalogLinks views = affected_views();
+    for (CatalogObject& view : views.defines) {
+      const auto& sink = static_cast<const sql::Sink&>(*sink_of(view));
+      view.layout = sink.view_layout(job_.planned.relations->streams.at(&sink.input())).text();
+      view.is_partial = !failed_.job.is_cut;
+      view.own_readers.clear();
+    }
+    const sql::PlannedScript remaining = plan_with(views);
+    const sql::PlannedJob& after = remaining.jobs().at(0)->planned;
+    const std::string obstacle = obstacle_to_backfill(after, job_.planned, {options_, failed_.job.lost_inputs});
+    if (obstacle.empty()) return {links_text(views), operators_of_suspended(job_.planned, after.graph, views)};
+    try {
+      return plan_pause();
+    } catch (const Failure& failure) {
+      throw Failure("the failed views could not be computed again (" + obstacle + "), nor keep their state: " + failure.what());
+    }
   }
-  ScriptBundle without = bundle;
-  without.stored = links_text(stored);
-  const sql::PlannedScript remaining = plan_bundle(without, options);
-  const sql::PlannedJob& after = remaining.jobs().at(0)->planned;
-  if (const std::string obstacle = obstacle_to_backfill(after, job.planned, options); !obstacle.empty())
-    throw Failure("the failed views could not be computed again: " + obstacle);
-  return {links_text(suspended), operators_of_suspended(job.planned, after.graph, suspended)};
-}
+
+ private:
+  void add_affected_by(const wire::JobFailure& failure) {
+    for (const std::string& key : views_affected_by(job_, failure.details))
+      errors_.try_emplace(key, sql::shortened(failure.message, kLongestStoredFailure));
+  }
+
+  sql::RelationPtr sink_of(const CatalogObject& view) const {
+    return *std::ranges::find(job_.planned.relations->sinks, view.key(),
+                              [](const sql::RelationPtr& sink) { return key_of_view(static_cast<const sql::Sink&>(*sink)); });
+  }
+  std::multimap<NodeId, const sql::Scan*> sources_of(const CatalogObject& view) const {
+    return sql::sources_below(sink_of(view), job_.planned);
+  }
+  bool continues(const CatalogObject& view) const { return view.failure.empty() && !errors_.contains(view.key()); }
+
+  /// Returns the views that are to be suspended, with their errors.
+  CatalogLinks affected_views() const {
+    CatalogLinks affected;
+    for (CatalogObject view : job_.views) {
+      if (!view.failure.empty() || continues(view)) continue;
+      view.failure = errors_.at(view.key());
+      view.follows_failure = bystanders_.contains(view.key()) ||
+                             std::ranges::any_of(view.reads, [&](const std::string& key) { return errors_.contains(key); });
+      affected.defines.push_back(std::move(view));
+    }
+    const auto remains = [&](const CatalogObject& view) { return continues(view); };
+    if (affected.defines.empty() || std::ranges::none_of(job_.views, remains)) throw Failure("the failure affects all views of the job");
+    return affected;
+  }
+
+  sql::PlannedScript plan_with(const CatalogLinks& suspended) const {
+    CatalogLinks stored = parse_links(bundle_.stored).or_throw();
+    for (CatalogObject& object : stored.defines) {
+      if (const CatalogObject* view = suspended.defined(object.key())) object = *view;
+    }
+    ScriptBundle changed = bundle_;
+    changed.stored = links_text(stored);
+    return plan_bundle(changed, options_);
+  }
+
+  SuspensionPlan plan_pause() {
+    if (!failed_.job.is_cut) throw Failure("the last checkpoint is unaligned, or inside a source transaction");
+    add_bystanders();
+    CatalogLinks views = affected_views();
+    const std::set<std::string> tables = tables_to_read_apart(views);
+    for (CatalogObject& view : views.defines) {
+      view.pause = failed_.job.checkpoint;
+      for (const std::string& table : tables) view.own_readers[table] = failed_.job.checkpoint;
+    }
+    const sql::PlannedScript paused = plan_with(views);
+    const sql::PlannedJob& after = paused.jobs().at(0)->planned;
+    if (const std::string state = changed_state(job_.planned, after); !state.empty())
+      throw Failure("they share " + display_name(state) + " with other views");
+    return {links_text(views), operators_of_suspended(job_.planned, after.graph, views)};
+  }
+
+  /// Views that are catching up together have the same own readers, so all of them pause if one does.
+  void add_bystanders() {
+    for (std::size_t known = 0; std::exchange(known, errors_.size()) != errors_.size();) {
+      std::map<std::string, std::string> paused;  // readers with an error
+      for (const CatalogObject& view : affected_views().defines) {
+        for (const std::string& reader : sql::own_readers_below(sink_of(view), job_.planned)) paused[reader] = view.failure;
+      }
+      for (const CatalogObject& view : job_.views) {
+        for (const std::string& reader : sql::own_readers_below(sink_of(view), job_.planned)) {
+          if (paused.contains(reader) && errors_.try_emplace(view.key(), paused.at(reader)).second) bystanders_.insert(view.key());
+        }
+      }
+    }
+  }
+
+  /// Returns the tables of the views whose sources other views go on reading.
+  std::set<std::string> tables_to_read_apart(const CatalogLinks& views) const {
+    std::multimap<NodeId, const sql::Scan*> running;
+    for (const CatalogObject& view : job_.views) {
+      if (continues(view)) running.merge(sources_of(view));
+    }
+    std::set<std::string> tables;
+    std::map<std::string, std::set<NodeId>> readers;
+    for (const CatalogObject& view : views.defines) {
+      for (const auto& [node, scan] : sources_of(view)) {
+        const std::string& table = scan->table().table.connected.spec().name;
+        readers[table].insert(node);
+        if (!running.contains(node)) continue;
+        if (const std::string obstacle = sql::obstacle_to_own_reader(*scan, job_.planned); !obstacle.empty()) throw Failure(obstacle);
+        tables.insert(table);
+      }
+    }
+    for (const std::string& table : tables) {
+      if (readers.at(table).size() > 1) throw Failure("they have several readers of table '" + table + "'");
+    }
+    return tables;
+  }
+
+  const ScriptBundle& bundle_;
+  const Options& options_;
+  const FailedDataflow& failed_;
+  const sql::PlannedScript script_;
+  const sql::ScriptJob& job_;
+  std::map<std::string, std::string> errors_;  // of the affected views, by key
+  std::set<std::string> bystanders_;           // the keys of those that depend on no failed operator
+};
 
 }  // namespace
 
 api::ScriptInfo plan_suspension(const api::ScriptRequest& request) {
   try {
-    const auto failures = api::from_json<JobFailures>(request.script).or_throw().failures;
-    return {.printed = api::to_json(views_to_suspend(read_owned_bundle(request.name.value()), Options(request.options), failures))};
+    const auto failed = api::from_json<FailedDataflow>(request.script).or_throw();
+    return {.printed = api::to_json(SuspensionPlanner(read_owned_bundle(request.name.value()), Options(request.options), failed).run())};
   } catch (...) {
     return {.errors = {{current_exception_text()}}};
   }

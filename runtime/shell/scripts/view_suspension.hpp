@@ -7,24 +7,24 @@
 
 namespace weir::shell {
 
-/// One row may make several views fail, but an attempt reports only the first failure.
-struct JobFailures {
-  std::vector<wire::JobFailure> failures;
+/// One row may make several views fail, but an attempt reports only the first failure. The job lists the others as undone suspensions.
+struct FailedDataflow {
+  wire::JobFailure failure;
+  wire::ViewJob job;
 };
-WEIR_LAZY_RECORD(JobFailures, failures);
+WEIR_LAZY_RECORD(FailedDataflow, failure, job);
 
 struct SuspensionPlan {
-  std::string links;                   // of the views that the failures affect, with their errors and layouts
+  std::string links;                   // of the views that the failures affect, as they are to be suspended
   std::vector<std::string> operators;  // that only these views need, so that their state is dropped
 };
 WEIR_LAZY_RECORD(SuspensionPlan, links, operators);
 
-/// The request has the path of the job's bundle as its name, the job's options, and the JSON of JobFailures as its script. The
-/// result prints the JSON of a SuspensionPlan. A failure affects the views that depend on its operator, or on the table or column of a shared
-/// source that is at fault.
+/// The request has the path of the job's bundle as its name, the job's options, and the JSON of a FailedDataflow as its script. The
+/// result prints the JSON of a SuspensionPlan.
 ///
-/// It has an error instead if no other view would remain, or if a backfill could not compute these views again. They would then lose the rows
-/// that the job reads while they are suspended.
+/// The views lose their state if a backfill can compute it again (sql/suspended_view.hpp), and are paused otherwise (sql/paused_views.hpp).
+/// The result has an error instead if neither is possible, or if no other view would remain.
 api::ScriptInfo plan_suspension(const api::ScriptRequest& request);
 
 }  // namespace weir::shell

@@ -87,6 +87,7 @@ class HiddenGraph {
     const auto first_hidden = static_cast<NodeId>(graph_.nodes.size());
     add_relations(now_);
     add_relations(old_);
+    for (const auto& [reader, history] : plan_.catch_ups) add_catch_up(reader, history);
     for (const BackfillOutput& output : plan_.outputs) {
       if (output.action > BackfillOutput::Action::View) add_collector(output);
       if (output.old == nullptr || output.sink->table().writing.takes_any) continue;
@@ -175,9 +176,7 @@ class HiddenGraph {
       if (connected_.insert(side.copies.at(original)).second) connect_new_reader(source, history);
       return;
     }
-    const auto [replays, is_first] = replays_.try_emplace(history.live);
-    if (is_first) graph_.nodes[history.live].make = replays->second.live(graph_.nodes[history.live].make);
-    source.make = replays->second.replay(history.source, history.spec);
+    source.make = replay_of(history);
     source.name = temporary_name(side, side.version.name(original));
     // The job's own watermark continues after the switch, unless the edit changes it.
     if (side.version.fingerprint(leaf).watermarks != old_.version.fingerprint(*old_leaf_of(leaf, side.version, old_.version)).watermarks)
@@ -186,6 +185,18 @@ class HiddenGraph {
       GraphNode& copied = graph_.nodes[side.copies.at(node)];
       if (copied.times == GraphNode::Times::Given) copied.name = temporary_name(side, side.version.name(node));
     }
+  }
+
+  OperatorFactory replay_of(const TableHistory& history) {
+    const auto [replays, is_first] = replays_.try_emplace(history.live);
+    if (is_first) graph_.nodes[history.live].make = replays->second.live(graph_.nodes[history.live].make);
+    return replays->second.replay(history.source, history.spec);
+  }
+
+  /// The reader keeps its name, so that it continues if the change is undone. The leader recognizes the backfill by the added operator.
+  void add_catch_up(NodeId reader, const TableHistory& history) {
+    graph_.nodes[reader].make = replay_of(history);
+    discard(reader, old_.version, reader);
   }
 
   void connect_new_reader(GraphNode& source, const TableHistory& history) {
@@ -253,9 +264,13 @@ class HiddenGraph {
 
   void discard_if_unread(NodeId node) {
     if (graph_.nodes[node].kind == GraphNode::Kind::Sink || std::ranges::count(graph_.edges, node, &GraphEdge::from) > 0) return;
-    const NodeId original = std::ranges::find_if(now_.copies, [&](const auto& copied) { return copied.second == node; })->first;
-    const rows::RowTypePtr type = row_type_of(*std::ranges::find(now_.version.graph().edges, original, &GraphEdge::from));
-    const NodeId end = add_node_like(graph_, node, backfill::hidden_name(options_.change, "discard", now_.version.name(original)),
+    discard(node, now_.version, std::ranges::find_if(now_.copies, [&](const auto& copied) { return copied.second == node; })->first);
+  }
+
+  /// Ends the output of a node, which is `original` in the graph of that version.
+  void discard(NodeId node, const ScriptVersion& version, NodeId original) {
+    const rows::RowTypePtr type = row_type_of(*std::ranges::find(version.graph().edges, original, &GraphEdge::from));
+    const NodeId end = add_node_like(graph_, node, backfill::hidden_name(options_.change, "discard", version.name(original)),
                                      [] { return std::make_unique<DiscardRows>(); });
     graph_.nodes[end].kind = GraphNode::Kind::Sink;
     graph_.edges.push_back({.from = node, .to = end, .routing = holding(forward_routing(), type), .type = type.get()});

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
+#include <weir/dataflow/own_readers.hpp>
 #include <weir/sql/index_relation.hpp>
+#include <weir/sql/paused_views.hpp>
 #include <weir/sql/repeatability.hpp>
 #include <weir/sql/union_all.hpp>
 
@@ -47,6 +49,8 @@ class BackfillPlanner {
         options_(options),
         held_(held_rows_of(old_, options.backend)),
         distrusted_(std::move(distrusted)) {
+    for (const HeldRows& held : held_)
+      readers_of_held_[held.node] = own_readers_below(old_.owner_of(old_.name(held.node))->shared_from_this(), old_.job());
     std::ranges::copy_if(held_, std::back_inserter(trusted_), [&](const HeldRows& held) {
       return options.rebuild.empty() && !distrusted_.contains(old_.owner_of(old_.name(held.node)));
     });
@@ -60,6 +64,7 @@ class BackfillPlanner {
       }
       for (std::size_t before = SIZE_MAX; std::exchange(before, plan_size()) != plan_size();) extend();
       plan_sinks();
+      plan_catch_ups();
     } catch (const BackfillObstacle& obstacle) {
       plan_.obstacle = obstacle.what();
     }
@@ -106,6 +111,29 @@ class BackfillPlanner {
     return derived != plan_.of_new.derived.end() && old_.name(derived->second.held.node) == now_.name(now_.output(relation));
   }
 
+  /// State behind another reader has equal fingerprints, but is at another point of the input.
+  std::vector<HeldRows> held_for(const ScriptVersion& version, const Relation& relation) const {
+    std::vector<HeldRows> candidates = &version == &old_ ? held_ : trusted_;
+    const std::set<std::string> readers = own_readers_below(relation.shared_from_this(), version.job());
+    std::erase_if(candidates, [&](const HeldRows& held) { return readers_of_held_.at(held.node) != readers; });
+    return candidates;
+  }
+
+  /// State that was filled by an own reader can continue with the shared reader only at a checkpoint at which both have the same positions.
+  void plan_catch_ups() {
+    for (const RelationPtr& relation : now_.all()) {
+      if (relation->inputs().empty() || now_.states(*relation).empty() || plan_.rebuilt.contains(relation.get())) continue;
+      const Relation* stored = old_.owner_of(now_.name(now_.states(*relation).back()));
+      if (stored == nullptr) continue;
+      for (const auto& [node, own] : sources_below(stored->shared_from_this(), old_.job())) {
+        const std::optional<NodeId> shared = now_.node_named(shared_reader_name(old_.name(node)));
+        if (!is_own_reader(old_.name(node)) || now_.node_named(old_.name(node)) || !shared) continue;
+        const Relation* live = old_.owner_of(now_.name_in(old_, *shared));
+        if (live != own) plan_.catch_ups.try_emplace(node, catch_up_of(*own, *live, old_, options_));
+      }
+    }
+  }
+
   Recomputation recompute(const ScriptVersion& version, const RelationSet& roots) const {
     Recomputation made;
     std::map<const Relation*, RowDemand> demands;
@@ -114,7 +142,7 @@ class BackfillPlanner {
       if (!roots.contains(&relation) && !demands.contains(&relation)) continue;
       const RowDemand& demand = demands[&relation];
       const bool is_kept = !roots.contains(&relation) && !reads_any_of(relation, plan_.rebuilt);
-      if (auto derived = is_kept ? derive_rows(version, relation, demand, &version == &old_ ? held_ : trusted_) : std::nullopt) {
+      if (auto derived = is_kept ? derive_rows(version, relation, demand, held_for(version, relation)) : std::nullopt) {
         made.derived.emplace(&relation, *std::move(derived));
         continue;
       }
@@ -238,6 +266,7 @@ class BackfillPlanner {
   const BackfillOptions& options_;
   const std::vector<HeldRows> held_;
   std::vector<HeldRows> trusted_;
+  std::map<NodeId, std::set<std::string>> readers_of_held_;
   RelationSet distrusted_;
   RelationSet new_readers_;  // the tables of the sources that continue after the switch
   BackfillPlan plan_;

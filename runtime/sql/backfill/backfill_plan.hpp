@@ -27,10 +27,11 @@ struct BackfillPlan {
   std::vector<BackfillOutput> outputs;
   std::set<const Relation*> rebuilt;  // the relations of the new script whose state is not kept
   Recomputation of_new;
-  Recomputation of_old;  // the old results of the sinks that receive a difference
-  std::string obstacle;  // why there can be no backfill, if so
+  Recomputation of_old;                      // the old results of the sinks that receive a difference
+  std::map<NodeId, TableHistory> catch_ups;  // of the own readers of the old script whose views continue with the shared ones
+  std::string obstacle;                      // why there can be no backfill, if so
 
-  bool is_needed() const { return !of_new.computed.empty(); }
+  bool is_needed() const { return !of_new.computed.empty() || !catch_ups.empty(); }
   bool runs() const { return is_needed() && obstacle.empty(); }
 };
 

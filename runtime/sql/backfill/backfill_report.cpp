@@ -24,6 +24,9 @@ class BackfillReporter {
       if (output.action > Action::View) add_delivery(output);
       if (stays_incomplete(output)) found_.notes.push_back(note_on_incomplete(found_.incomplete.emplace_back(now_.name(*output.sink))));
     }
+    for (const auto& [reader, history] : plan_.catch_ups)
+      found_.notes.push_back(
+          {note_code::kBackfilled, old_.name(reader), "the own reader of " + history.text + " catches up, and is dropped"});
     add_operators();
     return std::move(found_);
   }
@@ -107,7 +110,8 @@ class BackfillReporter {
       if (node.kind == GraphNode::Kind::Source) add_once(found_.sources, node.name);
       // A shared source's state is found through its tables, whatever its name.
       const bool is_unused = node.kind != GraphNode::Kind::Sink && !is_shared_source(node) && !now_.node_named(node.name);
-      if (id < old_.relations().nodes && is_unused) add_once(found_.dropped, node.name);
+      const bool is_renamed = node.kind == GraphNode::Kind::Source && keeps_source(id);
+      if (id < old_.relations().nodes && is_unused && !is_renamed) add_once(found_.dropped, node.name);
     }
     for (const RelationPtr& relation : now_.all()) {
       if (!plan_.rebuilt.contains(relation.get()) || plan_.of_new.computed.contains(relation.get())) continue;

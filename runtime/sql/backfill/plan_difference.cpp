@@ -53,7 +53,7 @@ bool writes_same_table(const Sink& a, const Sink& b) {
 
 const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old) {
   const std::vector<NodeId> states = version.states(leaf);  // none for a table that a server looks up
-  const Relation* found = states.empty() ? nullptr : old.owner_of(version.name(states.front()));
+  const Relation* found = states.empty() ? nullptr : old.owner_of(version.name_in(old, states.front()));
   return found != nullptr && found->inputs().empty() ? found : nullptr;
 }
 
@@ -70,14 +70,14 @@ bool PlanDifference::keeps_state(const Relation& relation) const {
   const RelationFingerprint& wanted = now_.fingerprint(relation);
   const auto* scan = dynamic_cast<const Scan*>(&relation);
   return std::ranges::all_of(now_.states(relation), [&](NodeId node) {
-    const Relation* stored = old_.owner_of(now_.name(node));
+    const Relation* stored = old_.owner_of(now_.name_in(old_, node));
     if (stored == nullptr) return false;
     if (const auto* read = dynamic_cast<const Scan*>(stored); read != nullptr && scan != nullptr && node == now_.states(relation).front())
       return option_fingerprints(read->table().table.connected.spec()) == option_fingerprints(scan->table().table.connected.spec());
     const RelationFingerprint& before = old_.fingerprint(*stored);
     const auto is_stored = [&](Fingerprint column) { return std::ranges::count(before.columns, column) > 0; };
     return before.rows() == wanted.rows() && (scan != nullptr || std::ranges::all_of(wanted.columns, is_stored)) &&
-           restores_unchanged(old_.outline(*old_.node_named(now_.name(node))), now_.outline(node));
+           restores_unchanged(old_.outline(*old_.node_named(now_.name_in(old_, node))), now_.outline(node));
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/dataflow/own_readers.hpp>
 #include <weir/rows/edited_aggregate.hpp>
 #include <weir/sql/group_by.hpp>
 #include <weir/sql/index_relation.hpp>
@@ -23,7 +24,7 @@ ScriptVersion::ScriptVersion(const PlannedJob& job, StateOutlines outlines, Scri
     RelationFingerprint& made = exact_.amend(*relation);
     // Two sources of one table have their own positions.
     if (dynamic_cast<const Scan*>(relation.get()) != nullptr && !states(*relation).empty())
-      made.base = hash_join(made.base, hash_bytes(name(states(*relation).front())));
+      made.base = hash_join(made.base, hash_bytes(shared_reader_name(name(states(*relation).front()))));
     if (uses_watermark(*relation)) made.base = combined_fingerprint(made.base, made.watermarks);
     if (const auto* groups = dynamic_cast<const GroupBy*>(relation.get())) accept_edits(*groups, made);
   }
@@ -63,6 +64,10 @@ std::optional<NodeId> ScriptVersion::node_named(const std::string& name) const {
   return found == graph().nodes.end() ? std::nullopt : std::optional(static_cast<NodeId>(found - graph().nodes.begin()));
 }
 
+std::string ScriptVersion::name_in(const ScriptVersion& old, NodeId node) const {
+  return old.node_named(name(node)) ? name(node) : stored_name_of(name(node), {node_names(old.graph()), node_names(graph())});
+}
+
 std::vector<NodeId> ScriptVersion::states(const Relation& relation) const {
   const auto found = relations().states.find(&relation);
   return found == relations().states.end() ? std::vector<NodeId>() : found->second;
@@ -75,10 +80,7 @@ const Relation* ScriptVersion::owner_of(const std::string& state) const {
   return nullptr;
 }
 
-NodeId ScriptVersion::source(const Relation& leaf) const {
-  const NodeId reader = states(leaf).front();
-  return graph().nodes[reader].kind == GraphNode::Kind::Source ? reader : edge_into(graph(), reader).from;
-}
+NodeId ScriptVersion::source(const Relation& leaf) const { return source_of(graph(), states(leaf).front()); }
 
 bool ScriptVersion::uses_watermark(const Relation& relation) const {
   if (states(relation).empty() || dynamic_cast<const Sink*>(&relation) != nullptr) return false;
@@ -98,6 +100,10 @@ Relations upstream_of(const Relation& relation) { return inputs_first({relation.
 
 const GraphEdge& edge_into(const JobGraph& graph, NodeId node, std::uint32_t input) {
   return *std::ranges::find_if(graph.edges, [&](const GraphEdge& edge) { return edge.to == node && edge.input == input; });
+}
+
+NodeId source_of(const JobGraph& graph, NodeId reader) {
+  return graph.nodes[reader].kind == GraphNode::Kind::Source ? reader : edge_into(graph, reader).from;
 }
 
 rows::RowTypePtr row_type_of(const GraphEdge& edge) { return static_cast<const rows::RowType*>(edge.type)->shared_from_this(); }

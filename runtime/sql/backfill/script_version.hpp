@@ -47,6 +47,8 @@ class ScriptVersion {
   const std::string& name(NodeId node) const { return graph().nodes[node].name; }
   const std::string& name(const Sink& sink) const { return name(output(sink)); }
   std::optional<NodeId> node_named(const std::string& name) const;
+  /// Returns the name that a node has in the old plan, which differs only for the readers of a suspended view.
+  std::string name_in(const ScriptVersion& old, NodeId node) const;
   NodeId output(const Relation& relation) const { return relations().streams.at(&relation).node; }
   /// The relation's stateful operators. For a relation without inputs, the first one reads its table.
   std::vector<NodeId> states(const Relation& relation) const;
@@ -72,6 +74,8 @@ class ScriptVersion {
 /// Returns the relation and all relations below it, inputs first.
 Relations upstream_of(const Relation& relation);
 const GraphEdge& edge_into(const JobGraph& graph, NodeId node, std::uint32_t input = 0);
+/// Returns the source of the operator that has a table's name: itself, or the shared source before it.
+NodeId source_of(const JobGraph& graph, NodeId reader);
 rows::RowTypePtr row_type_of(const GraphEdge& edge);
 /// "view 'totals'", "sink 'report'" or "table 'sales'".
 std::string title_of(const Relation& sink_or_leaf);

@@ -57,6 +57,11 @@ void check_same_splits(const Scan& scan, const Scan& live) {
     throw BackfillObstacle("the edit changes which partitions of " + title_of(scan) + " are read");
 }
 
+/// Two readers divide their splits alike only if these values are equal.
+std::pair<std::uint32_t, bool> task_layout_of(const Scan& scan, const ScriptVersion& version, const BackfillOptions& options) {
+  return {version.graph().nodes[version.source(scan)].parallelism.value_or(options.parallelism), scan.spec().in_order};
+}
+
 void plan_topic_start(const Scan& scan, TableHistory& history) {
   const bool has_start = scan.table().table.connected.connector() == "kafka";
   const std::string start = has_start ? given_option(scan, "scan.startup.mode", "group-offsets") : "earliest-offset";
@@ -85,6 +90,17 @@ std::optional<NodeId> reader_of_slot(const std::string& slot, const ScriptVersio
     if (!slot.empty() && slot_of(*relation) == slot) return version.source(*relation);
   }
   return std::nullopt;
+}
+
+TableHistory catch_up_of(const Relation& own, const Relation& shared, const ScriptVersion& old, const BackfillOptions& options) {
+  const auto& follower = static_cast<const Scan&>(own);
+  const auto& live = static_cast<const Scan&>(shared);
+  const std::string title = title_of(own);
+  check_same_splits(follower, live);
+  if (task_layout_of(follower, old, options) != task_layout_of(live, old, options))
+    throw BackfillObstacle("the readers of " + title + " have different numbers of tasks");
+  const rows::ReplaySpec spec{.title = title, .rows_per_second = options.rows_per_second, .needs_all_input = false};
+  return {TableHistory::Kind::Replay, spec, title, replay_source_of(follower), old.source(live)};
 }
 
 TableHistory history_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old, const BackfillOptions& options) {
@@ -117,10 +133,7 @@ TableHistory history_of(const Relation& leaf, const ScriptVersion& version, cons
   if (!keeps_history)
     throw BackfillObstacle("no state holds the rows that it needs, and " + title + " (" + connector + ") cannot be read again");
   if (read == wanted) check_same_splits(*scan, *live);
-  const auto tasks_of = [&](const ScriptVersion& one, const Scan& read) {
-    return one.graph().nodes[one.source(read)].parallelism.value_or(options.parallelism);
-  };
-  if (read == wanted && (tasks_of(version, *scan) != tasks_of(old, *live) || scan->spec().in_order != live->spec().in_order))
+  if (read == wanted && task_layout_of(*scan, version, options) != task_layout_of(*live, old, options))
     throw BackfillObstacle("the edit changes how many tasks read " + title + "; rescale the job to 1 for this upgrade");
   if (is_topic) plan_topic_start(*scan, history);
   if (read != wanted && history.spec.ignores_start_option)

@@ -45,6 +45,9 @@ BackfillObstacle unknown_old_rows(const Relation& leaf);
 std::string slot_of(const Relation& relation);
 std::optional<NodeId> reader_of_slot(const std::string& slot, const ScriptVersion& version);
 
+/// Returns how an own reader (paused_views.hpp) follows the shared reader of its table. Both are scans of `old`. Throws BackfillObstacle.
+TableHistory catch_up_of(const Relation& own, const Relation& shared, const ScriptVersion& old, const BackfillOptions& options);
+
 /// `version` may be `old`. Throws BackfillObstacle.
 TableHistory history_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old, const BackfillOptions& options);
 

@@ -13,6 +13,7 @@
 #include <weir/sql/join_ordering.hpp>
 #include <weir/sql/limit_links.hpp>
 #include <weir/sql/mirror_statement.hpp>
+#include <weir/sql/paused_views.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/shared_sources.hpp>
 #include <weir/sql/signature_operator.hpp>
@@ -96,7 +97,8 @@ struct JobPlanner::Parts {
   WholeTransactions whole_transactions = WholeTransactions::Auto;
   std::vector<PlannedMirror> mirrors = {};
   std::map<std::string, std::uint64_t> functions = {};
-  NamedRelations::Known stored_views = {};
+  NamedRelations::StoredViews stored_views = {};
+  std::map<std::string, std::string> paused_views = {};  // with their errors
 
   void record_functions(const Catalog& catalog) {
     if (catalog.user_functions() != nullptr) functions = catalog.user_functions()->definitions();
@@ -194,6 +196,8 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const RelationPtr& rows, 
   parts_->add(bind_materialized_view(view, rows), settings);
 }
 
+void JobPlanner::pause_view(const std::string& name, const std::string& failure) { parts_->paused_views[name] = failure; }
+
 void JobPlanner::add_mirror(PlannedMirror mirror, const ScriptSettings& settings) {
   if (parts_->connectors.trial)
     throw SqlError(mirror.location, "a mirror cannot be previewed or run with --rows-to or --shadow, since it would write to its target");
@@ -252,6 +256,7 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
   });
   relations->nodes = job.graph.nodes.size();
   job.relations = relations;
+  if (!parts_->paused_views.empty()) pause_views(job, parts_->paused_views);
   for (const PlannedMirror& mirror : parts_->mirrors) append_mirror(job, mirror);
   return job;
 }

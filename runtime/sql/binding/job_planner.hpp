@@ -77,6 +77,8 @@ class JobPlanner {
   std::vector<DescribedColumn> add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings);
   /// The same for a view that is already bound.
   void add_view(const CatalogEntryPtr& view, const std::shared_ptr<const Relation>& rows, const ScriptSettings& settings);
+  /// Pauses the sources of a view that has been added; see paused_views.hpp.
+  void pause_view(const std::string& name, const std::string& failure);
   /// Adds a CREATE DATABASE ... AS DATABASE; see mirror_statement.hpp.
   void add_mirror(PlannedMirror mirror, const ScriptSettings& settings);
   const rows::TableConnectors& connectors() const;

@@ -126,6 +126,7 @@ std::string scanned_identity(const ScannedTable& table) {
   if (table.reading.idle_timeout) text += " idle " + std::to_string(table.reading.idle_timeout->count());
   if (table.reading.changes == rows::RowChanges::Upserts) text += " keyed";
   if (table.time_to_live) text += " for " + std::to_string(table.time_to_live->count());
+  if (table.own_reader != 0) text += " reader " + std::to_string(table.own_reader);
   return text + (table.never_late ? " punctual" : "");
 }
 
@@ -234,6 +235,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     throw SqlError(use.location, use.table->short_name() + " is unbounded, but 'execution.runtime-mode' = 'batch' needs bounded input");
   }
   table->batch = settings.batch;
+  if (const auto own = own_readers().find(use.table->short_name()); own != own_readers().end()) table->own_reader = own->second;
   if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;
   if (table->reading.changes == rows::RowChanges::Changes && changes_may_repeat(settings)) {
     if (table->table.connected.spec().primary_key.empty())
@@ -271,14 +273,18 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
 }
 
 RelationPtr NamedRelations::view(const CatalogEntryPtr& view) const {
-  const Known& known = is_stored_materialized_view(*view) ? stored_views_ : known_;
-  const auto found = known.find(view);
-  return found == known.end() ? nullptr : found->second;
+  const auto find = [](const auto& known, const auto& key) { return known.contains(key) ? known.at(key) : nullptr; };
+  return is_stored_materialized_view(*view) ? find(stored_views_, std::pair(view, own_readers())) : find(known_, view);
 }
 
 void NamedRelations::add_view(const CatalogEntryPtr& view, const RelationPtr& relation) {
   claim(owners_, relation, view->short_name());
-  (is_stored_materialized_view(*view) ? stored_views_ : known_)[view] = relation;
+  (is_stored_materialized_view(*view) ? stored_views_[{view, own_readers()}] : known_[view]) = relation;
+}
+
+const OwnReaders& NamedRelations::own_readers() const {
+  static const OwnReaders none;
+  return enclosing_ ? enclosing_->own_readers : none;
 }
 
 }  // namespace weir::sql

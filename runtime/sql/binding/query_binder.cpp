@@ -376,8 +376,8 @@ RelationPtr QueryBinder::find_with(const syntax::Path& path) {
 }
 
 RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
-  if (RelationPtr known = named_.view(view)) return known;
   if (is_stored_materialized_view(*view)) return bind_stored_view(view, named_, context_);
+  if (RelationPtr known = named_.view(view)) return known;
   const ScopedValue in_view(view_query_, view->query.get());
   const ScopedValue<With*> without_with(with_, nullptr);
   const ScopedValue in_its_database(context_.database, view->written_in);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include <weir/dataflow/own_readers.hpp>
+#include <weir/operators/source.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/filtered_scan.hpp>
@@ -34,6 +36,14 @@ std::uint32_t number_of_time(const ScannedTable& table) {
 
 rows::Field scanned_field(const ScannedTable& table, std::uint32_t number) {
   return number < table.fields.size() ? table.fields[number] : rows::Field{table.watermark->name, table.watermark->time.type()};
+}
+
+OperatorFactory without_commits(OperatorFactory source) {
+  return [source = std::move(source)] {
+    std::unique_ptr<Operator> made = source();
+    dynamic_cast<ReadSplits&>(*made).withhold_commits();
+    return made;
+  };
 }
 
 Properties scan_properties(const Scan::Spec& spec, const Location& location) {
@@ -138,7 +148,7 @@ ScannedStream add_event_time(GraphBuilder& builder, const Scan::Spec& spec, Scan
   }
   const ColumnList mapping = inverse_mapping(read.numbers, table.paths.size() + 1);
   GraphNode node;
-  node.name = table.table.connected.spec().name + "/watermark";
+  node.name = table.reader_name() + "/watermark";
   node.times = GraphNode::Times::Given;
   const std::optional<bool> per_split = table.reading.late_per_split;
   const Lateness lateness = !per_split ? Lateness::Automatic : *per_split ? Lateness::PerSplit : Lateness::Combined;
@@ -264,10 +274,16 @@ std::uint32_t number_of_field(const ScannedTable& table, const Expression& value
   return found == table.paths.end() || *found != path ? kNoColumn : static_cast<std::uint32_t>(found - table.paths.begin());
 }
 
+std::string ScannedTable::reader_name() const {
+  const std::string& name = table.connected.spec().name;
+  return own_reader == 0 ? name : own_reader_name(own_reader, name);
+}
+
 bool Scan::may_skip_rows() const {
   // Rows that the connector skips would not advance the watermark, which would change which other rows are late.
   const bool moves_watermark = table().watermark && spec_.timed && !table().never_late;
-  return !moves_watermark && properties().append_only();
+  // An own reader must be able to stop at the positions of the shared one.
+  return !moves_watermark && properties().append_only() && table().own_reader == 0;
 }
 
 RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {
@@ -404,7 +420,8 @@ RowStream Scan::add_source(GraphBuilder& builder, const ColumnList& numbers, boo
   } catch (const rows::TableError& error) {
     table().table.fail(error, location());
   }
-  source.name = connected.spec().name;
+  source.name = table().reader_name();
+  if (table().own_reader != 0) source.make = without_commits(std::move(source.make));
   if (in_one_task) source.parallelism = source.most_parallelism = 1;
   builder.limits().apply(*this, source);
   if (filters.runtime_filters.empty()) return builder.add(std::move(source), {}, plan.type);
@@ -422,7 +439,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   if (table().watermark && spec_.timed && !table().reading.is_stream) read = add_event_time(builder, spec_, std::move(read), needed);
   if (holds_watermark) {
     GraphNode node;
-    node.name = connected.spec().name + "/hold watermark";
+    node.name = table().reader_name() + "/hold watermark";
     node.make = [] { return std::make_unique<HoldWatermark>(); };
     read.stream = builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type);
   }

@@ -49,6 +49,10 @@ struct ScannedTable {
   std::string identity = {};
   std::optional<Duration> time_to_live = {};  // for the state that normalizes an upsert table
   bool batch = false;                         // the runtime mode
+  std::uint64_t own_reader = 0;               // its number, if the table is read for a suspended view; see paused_views.hpp
+
+  /// Returns the name of its source, with which the names of its other operators begin.
+  std::string reader_name() const;
 };
 
 /// If `value` selects a nested field such as `a.b.c`, returns the field's index in `paths`; otherwise kNoColumn. Column i of the expression

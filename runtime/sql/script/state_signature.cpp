@@ -7,6 +7,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/base/text.hpp>
+#include <weir/dataflow/own_readers.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/rows/aggregator.hpp>
 #include <weir/sql/calc.hpp>
@@ -126,7 +127,7 @@ class SignatureBuilder {
   std::vector<std::string> states_of(const Relation& relation) const {
     std::vector<std::string> names;
     if (const auto found = builder_.states().find(&relation); found != builder_.states().end()) {
-      for (const NodeId node : found->second) names.push_back(name_of_state(builder_.node({node}).name, names_));
+      for (const NodeId node : found->second) names.push_back(name_of_state(shared_reader_name(builder_.node({node}).name), names_));
     }
     return names;
   }

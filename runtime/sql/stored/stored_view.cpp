@@ -39,25 +39,33 @@ std::string source_of_table(const CatalogEntryPtr& table, const rows::TableConne
   return std::string(is_exclusive ? 1 : 0, kExclusiveSource) + (shared.empty() ? kind + ascii::lowercase(table->name.text) : shared);
 }
 
+/// The outermost view decides whether the rows are paused, and which readers deliver them. `view` is null if it is new.
+NamedRelations::Enclosing enclosing_of(const CatalogObject* view, const NamedRelations& named) {
+  NamedRelations::Enclosing made = named.enclosing().value_or(NamedRelations::Enclosing{.is_paused = view != nullptr && view->pause != 0});
+  if (view != nullptr) made.own_readers.insert(view->own_readers.begin(), view->own_readers.end());
+  return made;
+}
+
 }  // namespace
 
 RelationPtr bind_stored_view(const CatalogEntryPtr& view, NamedRelations& named, const ExpressionContext& of_reader) {
   const ViewSettings& given = view->table.options;
   const CatalogObject* object = of_reader.catalog->stored()->object(CatalogObject::Kind::MaterializedView, view->name.text);
-  if (object != nullptr && !object->failure.empty() && is_in_stored_text(view->name.location)) {
+  NamedRelations own = named.nested(enclosing_of(object, named));
+  if (object != nullptr && !object->failure.empty() && !own.enclosing()->is_paused && is_in_stored_text(view->name.location)) {
     throw SqlError(sqlstate::kWrongObjectState, {},
                    object->label() + " has failed, and cannot be read by another view; correct it with ALTER MATERIALIZED VIEW first");
   }
+  if (RelationPtr known = own.view(view)) return known;
   PostgresContext postgres{.order = {.is_legacy = grammar_of_view(given) != Grammar::Postgres}, .has_session = false};
   ScriptSettings settings = script_settings_of(given);
   if (settings.dialect == Dialect::Postgres) settings.postgres = &postgres;
-  NamedRelations own = named.nested();
   QueryBinder binder(*of_reader.catalog, settings, own, *of_reader.notices);
   CatalogEntry plain = *view;
   plain.kind = CatalogEntry::Kind::View;
   RelationPtr rows = binder.bind_view(std::make_shared<const CatalogEntry>(std::move(plain)));
   if (settings.postgres != nullptr) rows = with_unique_names(with_object_names(rows, binder.context()));
-  named.add_view(view, rows);
+  own.add_view(view, rows);
   return rows;
 }
 
@@ -83,8 +91,9 @@ AddedView add_stored_view(const syntax::Name& name, const Catalog& catalog, JobP
   const bool is_alone = stored->names(&CatalogObject::is_local_view).size() == 1;
   if (!is_alone && !may_share_job(settings)) throw SqlError(name.location, "the settings of " + object->label() + " need a job of its own");
   AddedView added{*object, check_expansion({.from = syntax::From{.path = {{"weir"}, {"public"}, name}}}, catalog)};
-  if (object->failure.empty()) added.object.columns = catalog_columns(planner.add_view(entry, catalog, script_settings_of(settings)));
+  if (object->layout.empty()) added.object.columns = catalog_columns(planner.add_view(entry, catalog, script_settings_of(settings)));
   else planner.add_view(entry, suspended_rows(*object, name.location), script_settings_of(settings));
+  if (object->pause != 0) planner.pause_view(object->name, object->failure);
   record_inputs(added.object, object->key(), catalog, planner);
   if (is_alone && object->failure.empty() && !joins_dataflow(settings)) {
     added.object.reads.clear();

@@ -1,0 +1,48 @@
+#include <weir/dataflow/own_readers.hpp>
+
+#include <algorithm>
+
+namespace weir {
+namespace {
+
+constexpr std::string_view kOwnReaderPrefix = "own reader ";
+constexpr std::string_view kAfterReaderNumber = ": ";
+
+}  // namespace
+
+std::string own_reader_name(std::uint64_t number, std::string_view shared_name) {
+  return std::string(kOwnReaderPrefix).append(std::to_string(number)).append(kAfterReaderNumber).append(shared_name);
+}
+
+bool is_own_reader(std::string_view name) {
+  return name.starts_with(kOwnReaderPrefix) && name.find(kAfterReaderNumber) != std::string_view::npos;
+}
+
+std::string shared_reader_name(std::string_view name) {
+  return std::string(is_own_reader(name) ? name.substr(name.find(kAfterReaderNumber) + kAfterReaderNumber.size()) : name);
+}
+
+std::string stored_name_of(const std::string& name, const OperatorNames& all) {
+  if (all.stored.contains(name)) return name;
+  if (is_own_reader(name)) return all.stored.contains(shared_reader_name(name)) ? shared_reader_name(name) : name;
+  const auto ends_here = [&](const std::string& stored) { return shared_reader_name(stored) == name && !all.planned.contains(stored); };
+  const auto found = std::ranges::find_if(all.stored, ends_here);
+  return found == all.stored.end() ? name : *found;
+}
+
+Manifest with_continued_readers(Manifest manifest, const std::set<std::string>& planned) {
+  OperatorNames all{{}, planned};
+  for (const OperatorParts& op : manifest.operators) all.stored.insert(op.name);
+  for (const std::string& name : planned) {
+    const std::string stored = stored_name_of(name, all);
+    if (stored == name) continue;
+    const auto original = std::ranges::find(manifest.operators, stored, &OperatorParts::name);
+    OperatorParts continued = *original;
+    continued.name = name;
+    if (is_own_reader(stored)) *original = std::move(continued);
+    else manifest.operators.push_back(std::move(continued));
+  }
+  return manifest;
+}
+
+}  // namespace weir

@@ -1,0 +1,29 @@
+// If no backfill could compute a failed view again, it is suspended together with its operators and their state, and its sources are paused
+// at the checkpoint before the failure. Of a table that other views go on reading, it gets a reader of its own (dataflow/own_readers.hpp).
+// Once the view is corrected, that reader catches up with the shared one, and is dropped.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include <weir/sql/job_planner.hpp>
+#include <weir/sql/relation.hpp>
+
+namespace weir::sql {
+
+class Scan;
+
+/// Returns the scans below the relation that have a source, by the node of that source. Several tables may share a node.
+std::multimap<NodeId, const Scan*> sources_below(const RelationPtr& relation, const PlannedJob& job);
+
+/// Returns the names of the own readers below the relation. Only relations with equal results here are at the same point of their input.
+std::set<std::string> own_readers_below(const RelationPtr& relation, const PlannedJob& job);
+
+/// Returns why a view cannot get its own reader of the scan's table, or an empty string.
+std::string obstacle_to_own_reader(const Scan& scan, const PlannedJob& job);
+
+/// Makes the sources of the views read nothing. `failures` has the error of each view. Throws SqlError if another view needs such a source.
+void pause_views(PlannedJob& job, const std::map<std::string, std::string>& failures);
+
+}  // namespace weir::sql

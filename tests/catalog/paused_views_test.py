@@ -1,0 +1,219 @@
+#!/usr/bin/env python3
+"""Stored views that fail after their tables have lost earlier rows, so that only their own state has their results."""
+
+import os
+import random
+import re
+import unittest
+from collections import Counter
+
+from dataflow_test import DataflowTest
+from effort import long_only
+from harness import printed_by
+from servers import Broker, Database
+
+
+def shares(divisor):
+    return f"SELECT k, SUM(100 / {divisor}) AS s FROM t GROUP BY k"
+
+
+class PausedTest(DataflowTest):
+    def is_stale(self, view):
+        return any("is stale" in notice for notice in self.attempt(f"TABLE {view}").get("notices", ["it is stale"]))
+
+    def await_suspension(self, *views):
+        def are_suspended():
+            return all("is suspended" in str(self.attempt(f"SHOW CREATE MATERIALIZED VIEW {view}")) for view in views)
+
+        self.wait_until(are_suspended, f"the suspension of {views}")
+
+    def await_current(self, *views):
+        self.wait_until(lambda: not any(map(self.is_stale, views)), f"the end of the notices of {views}")
+
+    def correction(self, view, query, state="{}/group by t.k"):
+        return f"ALTER MATERIALIZED VIEW {view} WITH ('weir.accept.{state.format(view)}' = 'true') AS {query}"
+
+
+class Files(PausedTest):
+    def begin(self, *views):
+        """The file with the row (1, 5) is removed once the views have it."""
+        self.create_table("t", "k INT, x INT")
+        self.write("t", {"k": 1, "x": 5})
+        removed = self.folder / "t" / f"{self.written}.json"
+        for view in ("counted WITH ('parallelism.default' = '2') AS SELECT COUNT(*) FROM t", *views):
+            self.sql(f"CREATE MATERIALIZED VIEW {view}")
+        self.await_rows("TABLE counted", [[1]])
+        self.assertEqual(len(self.views_by_job()), 1)
+        removed.unlink()
+        for count in 2, 3:
+            self.write("t", {"k": 9, "x": 100})
+            self.await_rows("TABLE counted", [[count]])
+
+    def test_the_others_continue_and_the_corrected_view_has_all_rows(self):
+        self.begin(f"shares AS {shares('x')}", "best AS SELECT MAX(s) FROM shares")
+        self.write("t", {"k": 1, "x": 0}, {"k": 2, "x": 2})
+        self.await_suspension("shares", "best")
+        self.write("t", {"k": 1, "x": 1})
+        self.await_rows("SELECT * FROM counted, best", [[6, 20]])
+        self.assertEqual([self.is_stale(view) for view in ("counted", "shares", "best")], [False, True, True])
+        self.refused("CREATE MATERIALIZED VIEW more AS TABLE best", "has failed")
+        self.refused("ALTER MATERIALIZED VIEW shares REFRESH", "by zero")
+        self.sql("CREATE MATERIALIZED VIEW copied AS TABLE counted")
+        self.weir("rescale", "counted", "3")
+        self.restart(0)
+        self.write("t", {"k": 2, "x": 4})
+        self.await_rows("SELECT * FROM copied, best", [[7, 20]])
+
+        self.refused(f"ALTER MATERIALIZED VIEW shares AS {shares('NULLIF(x, 0)')}", "weir.accept")
+        self.sql(self.correction("shares", shares("NULLIF(x, 0)")))
+        self.assertEqual(sorted(self.sql("TABLE shares")), [["1", "120"], ["2", "75"], ["9", "2"]])
+        self.await_current("shares", "best")
+
+    def test_a_new_view_is_not_filled_from_the_rows_of_a_suspended_one(self):
+        self.begin("shares AS SELECT k, x, 100 / x AS s FROM t")
+        self.write("t", {"k": 2, "x": 0})
+        self.await_suspension("shares")
+        self.write("t", {"k": 3, "x": 1})
+        self.await_rows("TABLE counted", [[5]])
+        self.sql("CREATE MATERIALIZED VIEW keys WITH ('weir.backfill' = 'retained') AS SELECT DISTINCT k FROM t")
+        self.await_rows("TABLE keys", [[2], [3], [9]])
+        self.sql("ALTER MATERIALIZED VIEW shares AS SELECT k, x, 100 / NULLIF(x, 0) AS s FROM t")
+        self.await_rows("SELECT COUNT(*), SUM(s) FROM shares", [[5, 122]])
+        self.await_current("shares")
+
+    @long_only
+    def test_views_that_fail_on_one_row_resume_when_the_last_is_corrected_or_dropped(self):
+        self.begin(*(f"v{i} AS SELECT k, SUM({i + 1}00 / x) AS s FROM t WHERE k <> {20 + i} GROUP BY k" for i in range(2)))
+        self.write("t", {"k": 1, "x": 0}, {"k": 1, "x": 1})
+        self.await_suspension("v0", "v1")
+        result = self.attempt(self.correction("v0", "SELECT k, SUM(100 / NULLIF(x, 0)) AS s FROM t WHERE k <> 20 GROUP BY k"))
+        self.assertIn("stays suspended until 'v1' is altered", str(result))
+        self.assertTrue(self.is_stale("v0"))
+        self.sql("DROP MATERIALIZED VIEW v1")
+        self.await_rows("TABLE v0", [[1, 120], [9, 2]])
+        self.await_current("v0")
+
+    @long_only
+    def test_the_last_view_of_a_table_keeps_its_position(self):
+        self.create_table("u", "k INT")
+        self.begin(f"shares AS {shares('x')}", "joined AS SELECT k FROM t JOIN u USING (k)", "other AS SELECT COUNT(*) FROM u")
+        self.write("t", {"k": 1, "x": 0}, {"k": 1, "x": 1})
+        self.await_suspension("shares")
+        self.sql("DROP MATERIALIZED VIEW counted, joined")
+        self.sql(self.correction("shares", shares("NULLIF(x, 0)")))
+        self.write("t", {"k": 1, "x": 2})
+        self.await_rows("TABLE shares", [[1, 170], [9, 2]])
+        self.await_current("shares")
+
+    def join_captured_table(self, *views):
+        server = Database()
+        server.run("CREATE TABLE u (id int PRIMARY KEY, n int); ALTER TABLE u REPLICA IDENTITY FULL; INSERT INTO u VALUES (1, 100)")
+        options = server.capture_options("u").replace("'slot.name' = 'u', ", "")
+        self.sql(f"CREATE TABLE u (id INT PRIMARY KEY NOT ENFORCED, n INT) WITH ({options})")
+        self.begin("shares AS SELECT t.k, x, 100 / n AS s FROM t JOIN u ON t.k = u.id", *views)
+        self.await_rows("TABLE shares", [[1, 5, 1]])
+        server.run("UPDATE u SET n = 0")
+        return server
+
+    @long_only
+    def test_a_source_that_only_the_failed_view_reads_is_paused(self):
+        server = self.join_captured_table()
+        self.await_suspension("shares")
+        self.write("t", {"k": 1, "x": 6})
+        self.await_rows("SELECT * FROM counted, shares", [[4, 1, 5, 1]])
+        self.sql("DROP MATERIALIZED VIEW shares")
+        self.assertEqual(server.run("SELECT count(*) FROM pg_replication_slots"), ["0"])
+
+    @long_only
+    def test_the_job_stays_failed_if_a_shared_source_cannot_be_read_twice(self):
+        self.join_captured_table("captured AS TABLE u")
+        self.wait_for(self.nodes[0], lambda: "table 'u' cannot be read from two positions" in printed_by(self.nodes[0]), "the reason")
+        self.sql("DROP MATERIALIZED VIEW shares")
+        self.await_rows("TABLE captured", [[1, 0]])
+
+
+@long_only
+class Kafka(PausedTest):
+    """The table starts at the end of its topic, so no backfill knows its history."""
+
+    def setUp(self):
+        super().setUp()
+        self.broker = Broker()
+        self.broker.create("t")
+        options = f"{self.broker.options('t')}, 'format' = 'json', 'scan.startup.mode' = 'latest-offset', 'properties.group.id' = 'g'"
+        self.sql(f"CREATE TABLE t (k INT, x INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ({options})")
+        self.sql("CREATE MATERIALIZED VIEW counted WITH ('parallelism.default' = '2') AS SELECT COUNT(*) AS n FROM t")
+        self.sent = []
+
+    def add_view(self, view):
+        name, query = view.split(" AS ", 1)
+        self.sql(f"CREATE MATERIALIZED VIEW {name} WITH ('weir.backfill' = 'retained') AS {query}")
+        self.assertEqual(len(self.views_by_job()), 1)
+
+    def send(self, rows, minute=0):
+        """Each partition gets all rows."""
+        for partition in range(3):
+            self.broker.send("t", [{"k": k, "x": x, "ts": f"2026-03-01 10:{minute:02}:30"} for k, x in rows], partition=partition)
+            self.sent += rows
+        self.await_rows("TABLE counted", [[len(self.sent)]])
+
+    def test_a_window_closes_with_the_rows_from_before_and_during_its_suspension(self):
+        window = "SELECT SUM(100 / {}) FROM TABLE(TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '5' MINUTE)) GROUP BY window_start, window_end"
+        self.add_view(f"sums AS {window.format('x')}")
+        self.send([(1, 1)], minute=1)
+        self.send([(1, 0)], minute=2)
+        self.await_suspension("sums")
+        for minute in 3, 6, 7:
+            self.send([(1, 10)], minute)
+        refusal = self.attempt(f"ALTER MATERIALIZED VIEW sums AS {window.format('NULLIF(x, 0)')}")["error"]
+        self.sql(self.correction("sums", window.format("NULLIF(x, 0)"), re.search("'weir.accept.(sums.*?)' =", refusal)[1]))
+        self.await_current("sums")
+        self.send([(1, 50)], minute=11)
+        self.await_rows("TABLE sums", [[330], [60]])
+
+    def test_random_failures_and_corrections_lose_no_row(self):
+        seed = int(os.environ.get("WEIR_SEED", random.randrange(10**6)))
+        print(f"WEIR_SEED={seed}")
+        chance = random.Random(seed)
+        poisons = {f"v{i}": [-i - 1, -i - 11] for i in range(3)}  # a view fails on each of these values, until it is corrected
+        guarded = dict.fromkeys(poisons, 0)
+
+        def query(view):
+            divisor = "(CASE WHEN x IN (0, {}) THEN NULL WHEN x IN ({}) THEN x - x ELSE x END)"
+            harmless, harmful = poisons[view][: guarded[view]], poisons[view][guarded[view] :]
+            return shares(divisor.format(", ".join(map(str, [0, *harmless])), ", ".join(map(str, [0, *harmful]))))
+
+        def failing():
+            return [view for view in poisons if any(x in poisons[view][guarded[view] :] for _, x in self.sent)]
+
+        def correct(view):
+            self.await_suspension(view)
+            guarded[view] = len(poisons[view])
+            self.wait_until(lambda: "error" not in self.attempt(self.correction(view, query(view))), f"the correction of {view}")
+
+        for view in poisons:
+            self.add_view(f"{view} AS {query(view)}")
+        for _ in range(25):
+            step = chance.choice(["rows", "rows", "poison", "correct", "rescale", "restart"])
+            rows = [(chance.randrange(20), chance.randrange(1, 50)) for _ in range(chance.randrange(1, 3000))]
+            if step == "poison":
+                rows.insert(chance.randrange(len(rows)), (0, chance.choice(chance.choice(list(poisons.values())))))
+            if step == "correct" and failing():
+                correct(chance.choice(failing()))
+            if step == "rescale":
+                self.weir("rescale", "counted", str(chance.randrange(1, 6)), status=None)
+            if step == "restart":
+                self.restart(0)
+            self.send(rows)
+        while failing():
+            correct(failing()[0])
+        for view in poisons:
+            sums = Counter()
+            for k, x in self.sent:
+                sums[k] += 0 if x in poisons[view] else int(100 / x)
+            self.await_rows(f"TABLE {view}", sums.items())
+        self.await_current(*poisons)
+
+
+if __name__ == "__main__":
+    unittest.main()
