@@ -18,7 +18,7 @@ TEST_CASE("a backlog in 24 partitions takes no more memory than prefetch_bytes")
   WEIR_NEEDS_BROKER();
   constexpr int kPartitions = 24;
   constexpr int kMessages = 120'000;  // of each partition
-  constexpr int kStep = 1'000;        // messages between two looks at the memory
+  constexpr int kStep = 5;            // messages between two looks at the memory, which make the reader slower than the broker
   const Broker broker;
   broker.create("backlog", kPartitions);
   configure_topic(broker, "backlog", {{"compression.type", "zstd"}, {"retention.ms", "-1"}});
