@@ -25,8 +25,7 @@ inline std::string text_of_problems(std::vector<std::string> problems) {
 
 /// The target knows nothing of a table that is skipped or cannot be read, so it cannot rename its copy.
 inline std::string unfollowed_rename_warning(const std::string& from, const std::string& to) {
-  return "table '" + from + "' was renamed to '" + to +
-         "' while the mirror did not follow it; the target keeps its old rows under the old name";
+  return "table '" + from + "' was renamed to '" + to + "' while the mirror did not follow it; any copy in the target keeps the old name";
 }
 
 }  // namespace weir::databases

@@ -78,7 +78,7 @@ class DatabaseRecords final : public CaptureTask {
       if (table.definition.empty()) return false;
       const databases::TableDefinition definition = databases::unpack_definition(table.definition);
       return !databases::is_selected(database_.filter, definition.schema, definition.name) &&
-             !is_made_up_name(definition.name, table.table);
+             !is_generated_name(definition.name, table.table);
     });
     return stored;
   }

@@ -66,13 +66,11 @@ std::size_t DatabaseTables::admit(const CatalogState& state, const SourceTable& 
   }
   const CaptureProgress& known = progress()[index];
   const auto fault = state.faults.find(number);
-  if (known.is_suspended() && known.name != name)
+  const bool is_renamed = known.is_suspended() && known.name != name;
+  if (is_renamed)
     hand_on_({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, databases::unfollowed_rename_warning(known.name, name)}}});
-  if (known.is_skipped) {
-    if (known.name != name) suspend(index, {name, {}, true});
-  } else if (fault != state.faults.end() && (known.fault != fault->second || known.name != name)) {
-    suspend(index, {name, fault->second});
-  }
+  const std::string reason = known.is_skipped ? "" : fault != state.faults.end() ? fault->second : known.fault;
+  if (is_renamed || known.fault != reason) suspend(index, {name, reason, known.is_skipped});
   return index;
 }
 

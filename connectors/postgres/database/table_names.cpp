@@ -12,7 +12,7 @@ constexpr const char* kSwapPrefix = "weir_swap_";
 
 }  // namespace
 
-bool is_made_up_name(const std::string& name, std::uint32_t table) {
+bool is_generated_name(const std::string& name, std::uint32_t table) {
   return name.starts_with(kSwapPrefix) || name.ends_with(databases::hashed_name("", std::to_string(table)));
 }
 

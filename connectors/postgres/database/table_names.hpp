@@ -10,8 +10,8 @@ namespace weir::postgres {
 /// The first entry of the progress is no table. It holds the position in the log, even while no table has one.
 inline constexpr std::size_t kFirstTable = 1;
 
-/// True if TableNames has given the name to the table with this OID, which the source has never called so.
-bool is_made_up_name(const std::string& name, std::uint32_t table);
+/// True for a name that TableNames has generated for the table with this OID.
+bool is_generated_name(const std::string& name, std::uint32_t table);
 
 class TableNames {
  public:

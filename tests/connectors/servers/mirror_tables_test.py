@@ -56,7 +56,7 @@ class Tables(MirrorTest):
         self.ask("mirror", "skip", "a")
         self.expect_state("a", "skipped")
         self.source.run("ALTER TABLE a RENAME TO c")
-        self.wait_for(self.process, lambda: "the target keeps its old rows under the old name" in printed_by(self.process), "the warning")
+        self.wait_for(self.process, lambda: "any copy in the target keeps the old name" in printed_by(self.process), "the warning")
         self.ask("mirror", "resume", "c")
         self.expect_rows("SELECT a.x, c.x FROM a, c", "2|2")
 
