@@ -236,13 +236,18 @@ void TopicReader::warn_if_time_has_ended(OperatorContext& context) const {
        "and records for them are late");
 }
 
-void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) {
+void TopicReader::store_with(const SplitPositions& positions) {
   stored_->clear();
   stored_read_to_end_->clear();
-  KafkaOffsets offsets;
   for (const auto& [split, position] : positions) {
     if (const auto last = last_messages_.find(split); last != last_messages_.end()) stored_->push_back(last->second);
     if (choice_.is_pattern() && watch_->is_read_to_end(split).value_or(read_to_end_.contains(split))) stored_read_to_end_->push_back(split);
+  }
+}
+
+void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) {
+  KafkaOffsets offsets;
+  for (const auto& [split, position] : positions) {
     if (position.offset > 0 && choice_.has(kafka::topic_of(split))) offsets[split] = position.offset - 1;
   }
   if (group_) uncommitted_.add(checkpoint, std::move(offsets));

@@ -15,6 +15,7 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/dataflow/pending_snapshots.hpp>
+#include <weir/dataflow/split_control.hpp>
 #include <weir/dataflow/uploaded_checkpoints.hpp>
 #include <weir/kafka/partition_reader.hpp>
 #include <weir/kafka/topic_choice.hpp>
@@ -26,7 +27,7 @@ class GroupOffsets;
 class TopicWatch;
 }  // namespace kafka
 
-class TopicReader : public LogSplits, public CheckpointListener, public RetainedInput {
+class TopicReader : public LogSplits, public CheckpointListener, public PositionState, public RetainedInput {
  public:
   static constexpr std::size_t kConcurrentSplits = 1 << 20;  // all partitions
 
@@ -41,6 +42,7 @@ class TopicReader : public LogSplits, public CheckpointListener, public Retained
   SplitPosition start_of(const std::string& split) const override;
   bool goes_on(const std::string& split) const override;
   bool can_discover() const override;
+  void store_with(const SplitPositions& positions) override;
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
   void on_complete(CheckpointId checkpoint) override;
 

@@ -2,6 +2,7 @@
 // thread.
 #pragma once
 
+#include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/source.hpp>
 
 namespace weir {
@@ -19,6 +20,15 @@ class SplitControl {
   virtual void on_rows(std::size_t /*emitted*/) {}
   /// False if the source must not commit its positions to its server.
   virtual bool commits() const { return true; }
+};
+
+/// Implemented by a source whose own state depends on its positions. Unlike a CheckpointListener, it is also called if it must not commit.
+class PositionState {
+ public:
+  virtual ~PositionState() = default;
+
+  /// Brings that state up to date, before it is frozen with these positions.
+  virtual void store_with(const SplitPositions& positions) = 0;
 };
 
 /// Implemented by a source operator that reads on to a certain position before it emits a barrier.
