@@ -283,6 +283,19 @@ class Failures(DataflowTest):
         self.sql("ALTER MATERIALIZED VIEW two REFRESH")
         self.await_rows("TABLE two", [[2]])
 
+    @long_only
+    def test_a_source_that_cannot_be_opened_suspends_only_its_readers(self):
+        for table in "ab":
+            self.create_table(table, "x INT")
+            self.write(table, {"x": 1})
+        self.sql("CREATE MATERIALIZED VIEW one AS SELECT SUM(x) FROM a; CREATE MATERIALIZED VIEW two AS SELECT COUNT(*) FROM one, b")
+        self.kill(self.nodes[0])
+        (self.folder / "b").rename(self.folder / "away")
+        (self.folder / "b").write_text("")
+        self.restart(0)
+        self.write("a", {"x": 2})
+        self.await_rows("TABLE one", [[3]])
+
     def test_a_fault_of_a_postgres_table_suspends_only_its_readers(self):
         self.check_faults_of_tables(Database(), "ALTER TABLE {} REPLICA IDENTITY FULL;")
 

@@ -320,6 +320,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, public TaskMi
       self_->send(options_.job, message::Stored{options_.attempt, options_.number, checkpoint, std::make_shared<StoredParts>()});
     }
   }
+  void note_opening(const std::string& operator_name) override { opening_ = operator_name; }
   void finished() override {
     cell().meter.finish();
     self_->send(options_.job, message::Finished{options_.number});
@@ -488,7 +489,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, public TaskMi
       if (position.origin.split) failure.position = roughly + to_text(position.origin);
     }
     ErrorDetails details = *error.details;
-    details.operator_name = failure.operator_name;
+    details.operator_name = opening_.empty() ? failure.operator_name : opening_;
     failure.details = details;
     failed_ = true;
     reporter_.stop(ticks_ns());
@@ -497,6 +498,7 @@ class TaskShell final : public TaskEnvironment, public TaskClocks, public TaskMi
 
   caf::event_based_actor* self_;
   TaskActorOptions options_;
+  std::string opening_;                                  // the name of the operator that is being opened
   std::shared_ptr<const Plan> made_by_ = options_.plan;  // operators may refer to their factories
   std::string operators_;                                // of the task
   std::map<std::string, LaneProgress> lanes_;            // by sink; outlives the threads of the task's sinks

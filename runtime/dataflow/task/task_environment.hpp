@@ -23,6 +23,8 @@ class TaskEnvironment : public JobServices {
   virtual bool request_checkpoint() { return false; }
   /// Whether the job uploads its checkpoints.
   virtual bool has_uploads() const { return false; }
+  /// Names the operator that is being opened, or none. If that fails in the constructor, there is no task to ask for its position.
+  virtual void note_opening(const std::string& /*operator_name*/) {}
   virtual void finished() = 0;
   virtual ProcessingTime now() const = 0;
   /// A steady reading in nanoseconds, for measuring only.

@@ -46,7 +46,9 @@ void Task::make_contexts() {
 void Task::open(std::uint32_t node) {
   active_ = node;
   const MetricScope scope(nodes_[node].metrics.get());
+  environment_.note_opening(nodes_[node].name);
   nodes_[node].op->open(*contexts_[node]);
+  environment_.note_opening({});
   SinkCommits& commits = contexts_[node]->commits_;
   if (commits == SinkCommits::None && dynamic_cast<const ChangeHolder*>(nodes_[node].op.get()) != nullptr) commits = SinkCommits::Prompt;
   const bool is_backfill = backfill::prefix_size(nodes_[node].name) > 0;  // whose phases advance with checkpoints
