@@ -7,11 +7,11 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/downstream.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
 #include <weir/dataflow/growing_files.hpp>
 #include <weir/dataflow/job_completion.hpp>
 #include <weir/dataflow/line_parts.hpp>
 #include <weir/dataflow/operator_clock.hpp>
-#include <weir/dataflow/operator_metrics.hpp>
 #include <weir/dataflow/optional_acknowledgements.hpp>
 #include <weir/dataflow/ordered_splits.hpp>
 #include <weir/dataflow/split_control.hpp>
@@ -50,15 +50,21 @@ void ReadSplits::open(OperatorContext& context) {
   if (control_ != nullptr) demand_.reset();  // during a backfill, the source also feeds the operators of another script
   if (demand_) demand_->reset();
   task_splits_.open(context);
+  if (!suspension_.empty()) drift::show_suspension(context.metrics(), suspension_);
+}
+
+void ReadSplits::suspend(std::string reason) {
+  suspension_ = std::move(reason);
+  task_splits_.suspend();
 }
 
 void ReadSplits::set_demand(const SourceDemand& demand) { demand_ = std::make_unique<const SourceDemand>(demand); }
 
 SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   if (!suspension_.empty()) {
-    if (OperatorMetrics* metrics = context_->metrics()) metrics->show_wait(suspension_);
+    task_splits_.look_if_due();
     on_paused();
-    return {Poll::State::Wait, {}};
+    return {Poll::State::Wait, task_splits_.next_look()};
   }
   if (!demand_) return poll_splits(max_records);
   const LimitState limit = demand_->state();
@@ -130,6 +136,7 @@ void ReadSplits::before_snapshot(CheckpointId checkpoint) {
     if (split.held_for == 0U) split.held_for = checkpoint;
   }
   task_splits_.store();
+  if (auto* own = dynamic_cast<PositionState*>(source_.get())) own->store_with(task_splits_.positions());
   if (finishes_job(*context_) && !demand_) final_checkpoint_ = checkpoint;
   auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
   if (listener != nullptr && context_->checkpointed() && commits_ && (control_ == nullptr || control_->commits()))

@@ -39,7 +39,7 @@ class ReadSplits final : public SourceOperator, public PauseListener, public Sou
   /// Makes the source end when the limits that read it are reached. Call it before open().
   void set_demand(const SourceDemand& demand);
   /// Makes the source keep its positions and read nothing. The job's health shows the reason.
-  void suspend(std::string reason) { suspension_ = std::move(reason); }
+  void suspend(std::string reason);
   /// For a second reader of a table: the server is told only the positions of the first.
   void withhold_commits() { commits_ = false; }
 

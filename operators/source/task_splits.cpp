@@ -5,6 +5,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/mapped.hpp>
+#include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/dataflow/line_parts.hpp>
 #include <weir/dataflow/log_splits.hpp>
@@ -98,7 +99,7 @@ void TaskSplits::open(OperatorContext& context) {
     return split.gone && !split.record.ended && is_empty_file(split.record, files_of(source_));
   });
   for (const auto& [id, split] : known_) {
-    if (!split.record.ended && split.gone) fail_gone(split.record);
+    if (!split.record.ended && split.gone && !is_suspended_) fail_gone(split.record);
   }
   opened_ = true;
 }
@@ -183,6 +184,10 @@ void TaskSplits::look() {
   std::vector<SplitRecord> displaced = take_set_aside(known_);
   if (lost_ != nullptr && !displaced.empty()) *lost_ = {displaced.front().split};
   for (LostLog& log : trace_logs(std::move(displaced), {context_->name(), looked_ns_, !opened_, is_known}, followed_)) {
+    if (!log.rest && is_suspended_) {
+      give_up(log.record);
+      continue;
+    }
     if (!log.rest) fail_gone(log.record);
     const std::string id = id_of(*log.rest);
     if (known_.try_emplace(id, Split{continued_in(std::move(log.record), *log.rest)}).second) deal_unread(id);
@@ -303,6 +308,7 @@ void TaskSplits::forget(Splits gone) {
   if (FollowedSplits* files = opened_ || gone.empty() ? nullptr : files_of(source_))
     refuse_moved(context_->name(), *files, {records_of(gone), records_of(known_)});
   if (followed_ && !opened_) keep_renamed(gone);
+  if (followed_ && is_suspended_) give_up_removed(gone);
   if (!(followed_ && opened_))
     std::erase_if(gone, [&](const auto& entry) { return entry.second.record.ended && !mine(entry.second.record.split); });
   std::erase_if(gone, [&](const auto& entry) {
@@ -316,6 +322,23 @@ void TaskSplits::forget(Splits gone) {
   for (const auto& [id, split] : gone) {  // new files have reused their inodes
     if (!split.record.ended) fail_gone(split.record);
   }
+}
+
+void TaskSplits::give_up(const SplitRecord& record) {
+  if (opened_ || context_->task() == 0)  // at first, each task knows all splits
+    warn(context_->name(), record.split + " was removed or replaced while its view was suspended; the view will lack its unread rows");
+  *lost_ = {record.split};
+}
+
+/// A file that is only out of sight, as on an unmounted disk, keeps its position.
+void TaskSplits::give_up_removed(Splits& gone) {
+  std::erase_if(gone, [&](auto& entry) {
+    const SplitRecord& record = entry.second.record;
+    if (record.ended || !(known_.contains(entry.first) || followed_->removed(record.split, record.device))) return false;
+    give_up(record);
+    std::erase(waiting_, &entry.second);
+    return true;
+  });
 }
 
 /// Keeps logs that were rotated by renaming them to a name outside the pattern, because their last rows may be unread.

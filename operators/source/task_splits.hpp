@@ -41,6 +41,8 @@ class TaskSplits {
 
   /// Throws Failure when a split that was not read to its end is gone.
   void open(OperatorContext& context);
+  /// For a source that reads nothing: a file that is removed before it was read gets a warning instead. Call it before open().
+  void suspend() { is_suspended_ = true; }
   void look_if_due();
   /// Makes the next look due now, if the source discovers splits.
   void look_soon() {
@@ -91,6 +93,8 @@ class TaskSplits {
   void take_up(const FoundSplit& split);
   void keep(Splits::node_type known, const FoundSplit& now);
   void forget(Splits gone);
+  void give_up(const SplitRecord& record);
+  void give_up_removed(Splits& gone);
   void keep_renamed(Splits& gone);
   void keep_renamed_empty(Splits& gone);
   std::optional<FoundSplit> under_its_name(const SplitRecord& record) const;
@@ -108,6 +112,7 @@ class TaskSplits {
   AnySource& source_;
   FollowedSplits* followed_ = nullptr;  // the source, if its splits are followed
   OperatorContext* context_ = nullptr;
+  bool is_suspended_ = false;
   bool opened_ = false;
   bool saw_all_ = true;
   std::size_t found_ = 0;

@@ -73,6 +73,10 @@ std::optional<std::uint64_t> unread_records(const api::JobInfo& job) {
   return job.rates && job.rates->lag ? job.rates->lag->records : std::nullopt;
 }
 
+bool have_all_ended(const api::ChangeList& list) {
+  return std::ranges::all_of(list.changes, [](const api::ChangeInfo& change) { return change.ended_ms.has_value(); });
+}
+
 bool was_backfilled(const api::ChangeInfo& change) {
   return std::ranges::any_of(change.details.value_or(StateNotes()), [](const api::Note& note) { return note.is(note_code::kBackfilled); });
 }
@@ -245,11 +249,15 @@ void CatalogJobs::await_input(std::uint64_t id, bool awaits_lag) {
   });
 }
 
+bool CatalogJobs::has_pending_change(std::uint64_t job) {
+  return !have_all_ended(await<api::ChangeList>(path_of_job(job) + "/changes", kJobResponseLimit, [](const auto&) { return true; }));
+}
+
 bool CatalogJobs::await_changes(std::uint64_t job) try {
   int polls = 0;
   const auto is_idle = [&](const api::ChangeList& list) {
     ++polls;
-    return std::ranges::all_of(list.changes, [](const api::ChangeInfo& change) { return change.ended_ms.has_value(); });
+    return have_all_ended(list);
   };
   const auto list = await<api::ChangeList>(path_of_job(job) + "/changes", kLongestStatementWait, is_idle);
   if (polls == 1 && is_idle(list)) return false;

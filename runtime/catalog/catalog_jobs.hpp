@@ -41,6 +41,7 @@ class CatalogJobs {
   std::uint64_t start_views(api::SubmitRequest request);
   /// Waits until a checkpoint has the input that a running job finds now, if the job reports its lag. `awaits_lag` is true if it will.
   void await_input(std::uint64_t job, bool awaits_lag);
+  bool has_pending_change(std::uint64_t job);
   /// Waits until the job has no change in progress. Returns false if it had none, and true if the job is gone.
   bool await_changes(std::uint64_t job);
 

@@ -48,7 +48,7 @@ api::QueryResult show_definition(const CatalogObject& object, const Principal& p
     throw Failure("permission denied: this token may not see the definition of " + object.label(), sqlstate::kInsufficientPrivilege);
   api::QueryResult result = listing_with({"definition"});
   result.rows.push_back({object.definition});
-  if (!object.failure.empty()) result.notices.push_back("the view is suspended until it is altered: " + object.failure);
+  if (object.is_suspended()) result.notices.push_back("the view is suspended until it is altered: " + object.suspension.failure);
   return result;
 }
 

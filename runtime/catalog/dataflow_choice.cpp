@@ -16,20 +16,12 @@ bool reads_source(const CatalogLinks& job, const std::string& source) {
   return std::ranges::any_of(job.defines, [&](const CatalogObject& view) { return std::ranges::count(view.sources, source) > 0; });
 }
 
-void end_suspension(CatalogObject& view) {
-  view.failure.clear();
-  view.layout.clear();
-  view.is_partial = view.follows_failure = false;
-  view.pause = 0;
-}
-
 /// The new definition continues with the readers of the old one. These stay paused until the other failed views are corrected too.
 CatalogObject altered(const CatalogObject& old, CatalogObject view) {
   view.own_readers = old.own_readers;
-  if (old.pause == 0) return view;
-  view.failure = old.failure;
-  view.pause = old.pause;
-  view.follows_failure = true;
+  if (old.suspension.pause_group == 0) return view;
+  view.suspension = old.suspension;
+  view.suspension.follows_failure = true;
   return view;
 }
 
@@ -37,16 +29,16 @@ CatalogObject altered(const CatalogObject& old, CatalogObject view) {
 void resume_dependents(std::vector<CatalogObject>& views, std::set<std::string> resumed) {
   std::set<std::string> suspended;
   for (const CatalogObject& view : views) {
-    if (!view.failure.empty()) suspended.insert(view.key());
+    if (view.is_suspended()) suspended.insert(view.key());
   }
   const auto can_resume = [&](const CatalogObject& view) {
     const auto reads_one_of = [&](const std::set<std::string>& keys) {
       return std::ranges::any_of(view.reads, [&](const std::string& key) { return keys.contains(key); });
     };
-    return view.follows_failure && view.pause == 0 && reads_one_of(resumed) && !reads_one_of(suspended);
+    return view.suspension.follows_failure && view.suspension.pause_group == 0 && reads_one_of(resumed) && !reads_one_of(suspended);
   };
   for (auto view = std::ranges::find_if(views, can_resume); view != views.end(); view = std::ranges::find_if(views, can_resume)) {
-    end_suspension(*view);
+    view->suspension = {};
     resumed.insert(view->key());
     suspended.erase(view->key());
   }
@@ -162,14 +154,14 @@ class DataflowChooser {
   }
 
   /// True if the job's views cannot move: others refer to them by the job's number, no second job can read their source, or one is
-  /// suspended, so that its rows cannot be computed again.
+  /// suspended or catching up, so that its rows cannot be computed again.
   bool is_pinned(const CatalogLinks& job, const Jobs& merged) const {
     const auto has_exclusive = [](const CatalogObject& view) { return std::ranges::any_of(view.sources, is_exclusive_source); };
     const auto is_exclusive_edit = [&](const ViewEdit& edit) {
       return !job.is_dataflow() && job.defined(edit.view.key()) != nullptr && has_exclusive(edit.view);
     };
-    const auto is_suspended = [](const CatalogObject& view) { return !view.failure.empty() || !view.own_readers.empty(); };
-    return std::ranges::any_of(job.defines, has_exclusive) || std::ranges::any_of(job.defines, is_suspended) ||
+    const auto is_behind = [](const CatalogObject& view) { return view.is_suspended() || !view.own_readers.empty(); };
+    return std::ranges::any_of(job.defines, has_exclusive) || std::ranges::any_of(job.defines, is_behind) ||
            std::ranges::any_of(edits_, is_exclusive_edit) ||
            std::ranges::any_of(all_, [&](const CatalogLinks& user) { return !has(merged, &user) && uses_any_of(user, {&job}); });
   }
@@ -203,7 +195,7 @@ class DataflowChooser {
         made.views.erase(old);
         continue;
       }
-      if (old != made.views.end() && !old->failure.empty()) resumed.insert(old->key());
+      if (old != made.views.end() && old->is_suspended()) resumed.insert(old->key());
       if (old == made.views.end()) made.views.push_back(edit.view);
       else *old = altered(*old, edit.view);
     }
@@ -224,10 +216,10 @@ class DataflowChooser {
 void Dataflow::resume_paused() {
   std::set<std::uint64_t> unresolved;
   for (const CatalogObject& view : views) {
-    if (!view.follows_failure) unresolved.insert(view.pause);
+    if (!view.suspension.follows_failure) unresolved.insert(view.suspension.pause_group);
   }
   for (CatalogObject& view : views) {
-    if (view.pause != 0 && !unresolved.contains(view.pause)) end_suspension(view);
+    if (view.suspension.pause_group != 0 && !unresolved.contains(view.suspension.pause_group)) view.suspension = {};
   }
 }
 

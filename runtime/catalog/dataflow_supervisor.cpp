@@ -12,7 +12,7 @@ namespace weir::shell {
 namespace {
 
 constexpr Duration kInspectionInterval{1000};       // a failure stops the other views for about this long, and for the time of an upgrade
-constexpr std::uint64_t kInspectionsPerSweep = 30;  // a statement normally ends the jobs that it has merged
+constexpr std::uint64_t kInspectionsPerSweep = 30;  // a statement normally completes its own merge or catch-up
 
 /// An attempt that meets the failure of another view is progress, since the next one suspends that view too.
 bool has_tried_enough(const wire::ViewJob& job) {
@@ -39,14 +39,34 @@ void DataflowSupervisor::inspect() {
   if (const api::NodeStatus status = routes_.status(); status.leader != status.name) return;
   const HttpAnswer listed = ClusterCalls(routes_).ask({"GET", std::string(wire::kViewJobsPath)});
   const std::vector<wire::ViewJob> jobs = wire::decode<wire::ViewJobs>(body_or_throw(listed)).or_throw().jobs;
-  std::erase_if(handled_, [&](const auto& one) { return std::ranges::count(jobs, one.first, &wire::ViewJob::id) == 0; });
+  const auto is_gone = [&](const auto& one) { return std::ranges::count(jobs, one.first, &wire::ViewJob::id) == 0; };
+  std::erase_if(handled_, is_gone);
+  std::erase_if(handled_rejoins_, is_gone);
   for (const wire::ViewJob& job : jobs) {
     if (job.has_failed && job.views.size() > 1) handle_failure(job);
   }
-  if (jobs.size() < 2 || inspections_ % kInspectionsPerSweep != 0) return;
+  if (inspections_ % kInspectionsPerSweep != 0) return;
+  for (const wire::ViewJob& job : jobs) {
+    if (job.status == "running" && !job.stale.empty()) continue_rejoin(job.id);
+  }
+  if (jobs.size() < 2) return;
   const CatalogSession session{Principal::administrator()};
   CatalogJobs changes(routes_, scripts_, session);
   ViewChanges(catalog_, changes).retire_superseded();
+}
+
+/// The statement that has resumed a view normally does this, but it may have been interrupted.
+void DataflowSupervisor::continue_rejoin(std::uint64_t job) {
+  const CatalogSession session{Principal::administrator()};
+  CatalogJobs changes(routes_, scripts_, session);
+  const std::vector<CatalogLinks> all = catalog_.job_links();
+  const auto links = std::ranges::find(all, job, &CatalogLinks::job);
+  if (links == all.end() || changes.has_pending_change(job) || !handled_rejoins_.emplace(job, changes.info_of(job).attempt).second) return;
+  try {
+    ViewChanges(catalog_, changes).rejoin(*links, Duration(0));
+  } catch (const Failure& failure) {
+    warn("job " + std::to_string(job), std::string("a view that has resumed cannot catch up with the other views: ") + failure.what());
+  }
 }
 
 void DataflowSupervisor::handle_failure(const wire::ViewJob& stored) {

@@ -1,5 +1,6 @@
-// On the leader, suspends the failed views of a dataflow so that its other views continue, and ends the jobs that an interrupted merge has
-// left behind. It acts through the same routes as a statement, so a change of the leader needs no handover. It has a thread of its own.
+// On the leader, suspends the failed views of a dataflow so that its other views continue, and completes the merges and catch-ups of
+// interrupted statements. It acts through the same routes as a statement, so a change of the leader needs no handover. It has a
+// thread of its own.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +21,7 @@ class DataflowSupervisor {
 
  private:
   void inspect();
+  void continue_rejoin(std::uint64_t job);
   void handle_failure(const wire::ViewJob& stored);
 
   const HttpRoutesOptions& routes_;
@@ -27,6 +29,7 @@ class DataflowSupervisor {
   ClusterCatalog catalog_;
   std::uint64_t inspections_ = 0;
   std::set<std::pair<std::uint64_t, std::uint64_t>> handled_;  // failed jobs with their attempts
+  std::set<std::pair<std::uint64_t, std::uint64_t>> handled_rejoins_;
   RepeatingThread thread_;
 };
 

@@ -95,12 +95,18 @@ bool accepts_missing_history(const ViewEdit& edit) {
   return mode == BackfillMode::Retained || mode == BackfillMode::Off;
 }
 
-/// Returns a notice if an altered view still waits for another one with which it was paused, or else an empty string.
-std::string remaining_suspension(const Dataflow& dataflow, const CatalogObject& altered) {
-  const auto view = std::ranges::find(dataflow.views, altered.key(), &CatalogObject::key);
-  if (view == dataflow.views.end() || view->pause == 0) return {};
-  const auto is_cause = [&](const CatalogObject& other) { return other.pause == view->pause && !other.follows_failure; };
-  return view->label() + " stays suspended until '" + std::ranges::find_if(dataflow.views, is_cause)->name + "' is altered or dropped";
+/// Returns a notice for each altered view that still waits for another one with which it was paused.
+std::vector<std::string> remaining_suspensions(const Dataflow& dataflow, const ViewEdits& edits) {
+  std::vector<std::string> notices;
+  for (const ViewEdit& edit : edits) {
+    const auto view = std::ranges::find(dataflow.views, edit.view.key(), &CatalogObject::key);
+    if (view == dataflow.views.end() || !view->is_suspended()) continue;
+    const auto cause = std::ranges::find_if(dataflow.views, [&](const CatalogObject& other) {
+      return other.suspension.pause_group == view->suspension.pause_group && !other.suspension.follows_failure;
+    });
+    notices.push_back(view->label() + " stays suspended until '" + cause->name + "' is altered or dropped");
+  }
+  return notices;
 }
 
 std::string undone_prefix(const ViewEdits& edits) {
@@ -130,29 +136,36 @@ void ViewChanges::apply(const ViewEdits& edits) {
     jobs_.notices().push_back("the view does not join job " + std::to_string(choices.ended_neighbor) + ", which is not running; " +
                               "after you have started that job, ALTER MATERIALIZED VIEW ... SET ('dataflow' = 'shared') moves it there");
   });
-  if (!creates_views(edits)) rejoin(std::ranges::find_if_not(edits, &ViewEdit::creates)->view.job);
+  const auto altered = std::ranges::find_if(edits, [](const ViewEdit& edit) { return !edit.creates() && !edit.drops(); });
+  if (altered != edits.end()) try_to_rejoin([&](const CatalogLinks& links) { return links.defined(altered->view.key()) != nullptr; });
 }
 
-void ViewChanges::rejoin(std::uint64_t job) try {
-  retry_while_overtaken([&] {
-    const std::vector<CatalogLinks> all = catalog_.job_links();
-    const auto links = std::ranges::find(all, job, &CatalogLinks::job);
-    if (links == all.end()) return;
-    Dataflow joined = Dataflow::of(*links);
-    for (CatalogObject& view : joined.views) {
-      if (view.pause == 0) view.own_readers.clear();
-    }
-    if (std::ranges::equal(joined.views, links->defines, {}, &CatalogObject::own_readers, &CatalogObject::own_readers)) return;
-    api::ChangeRequest request = view_upgrade_request(pack(joined, {}), joined, {});
-    request.dry_run = true;
-    require_backfill(request_upgrade(joined, request));
-    request.dry_run = false;
-    CatalogJobs::Upgrade upgrade = request_upgrade(joined, request);
-    upgrade.reports_caveats = false;
-    jobs_.await_upgrade(upgrade, "it has not caught up");
-  });
-} catch (const Failure& failure) {
-  jobs_.notices().push_back(std::string("a resumed view still reads its tables apart from the other views: ") + failure.what());
+void ViewChanges::try_to_rejoin(const std::function<bool(const CatalogLinks&)>& is_meant) {
+  const std::vector<CatalogLinks> all = catalog_.job_links();
+  const auto links = std::ranges::find_if(all, is_meant);
+  try {
+    if (links != all.end()) rejoin(*links);
+  } catch (const Failure& failure) {
+    const api::JobInfo job = jobs_.info_of(links->job);
+    if (job.status == "failed")
+      throw Failure("the statement has taken effect, but its job has failed: " + job.message, job.details.value_or(ErrorDetails()));
+    jobs_.notices().push_back(std::string("a view has resumed, but has not caught up with the other views: ") + failure.what());
+  }
+}
+
+void ViewChanges::rejoin(const CatalogLinks& links, std::optional<Duration> wait) try {
+  Dataflow joined = Dataflow::of(links);
+  for (CatalogObject& view : joined.views) {
+    if (!view.is_suspended()) view.own_readers.clear();
+  }
+  if (std::ranges::equal(joined.views, links.defines, {}, &CatalogObject::own_readers, &CatalogObject::own_readers)) return;
+  const api::ChangeRequest request = view_upgrade_request(pack(joined, {}), joined, {});
+  CatalogJobs::Upgrade upgrade = request_upgrade(joined, request);
+  upgrade.reports_caveats = false;
+  upgrade.wait = wait;
+  jobs_.await_upgrade(upgrade, "it keeps its own readers");
+} catch (const OvertakenChange&) {
+  if (!wait) try_to_rejoin([&](const CatalogLinks& now) { return now.job == links.job; });
 }
 
 void ViewChanges::apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits) {
@@ -260,6 +273,7 @@ std::optional<std::string> ViewChanges::try_to_share(const Dataflow& dataflow, c
     return in_sql_terms({has_reason ? details.subject : failure.what(), failure.details()}).message;
   }
   for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
+  std::ranges::move(remaining_suspensions(dataflow, edits), std::back_inserter(jobs_.notices()));
   upgrade->reports_caveats = !creates_views(edits);
   jobs_.await_upgrade(*upgrade, undone_prefix(edits));
   if (keeps_interval) {
@@ -278,9 +292,7 @@ void ViewChanges::run_separately(const Dataflow& dataflow, const ViewEdits& edit
   if (dataflow.views.size() > 1) {
     for (const ViewEdit& edit : edits) std::ranges::copy(edit.query_notices, std::back_inserter(jobs_.notices()));
   }
-  for (const ViewEdit& edit : edits) {
-    if (std::string notice = remaining_suspension(dataflow, edit.view); !notice.empty()) jobs_.notices().push_back(std::move(notice));
-  }
+  std::ranges::move(remaining_suspensions(dataflow, edits), std::back_inserter(jobs_.notices()));
   if (dataflow.job == 0) return jobs_.await_input(start_job(dataflow, packed), std::ranges::any_of(edits, &ViewEdit::reads_topic));
   const auto check_unchanged = [&] {  // an attempt without an answer may have set the new definition
     for (const ViewEdit& edit : edits) {
@@ -317,7 +329,7 @@ CatalogJobs::Upgrade ViewChanges::request_upgrade(const Dataflow& dataflow, cons
 
 bool ViewChanges::drop(std::uint64_t job, const std::set<std::string>& keys) {
   const bool is_cancelled = retry_while_overtaken([&] { return drop_once(job, keys); });
-  if (!is_cancelled) rejoin(job);
+  if (!is_cancelled) try_to_rejoin([&](const CatalogLinks& links) { return links.job == job; });
   return is_cancelled;
 }
 
@@ -360,11 +372,7 @@ void ViewChanges::suspend(const CatalogLinks& failed, const wire::ViewJob& store
   for (CatalogObject& view : rest.views) {
     const CatalogObject* suspended = affected.defined(view.key());
     if (suspended == nullptr) continue;
-    view.failure = suspended->failure;
-    view.layout = suspended->layout;
-    view.is_partial = suspended->is_partial;
-    view.follows_failure = suspended->follows_failure;
-    view.pause = suspended->pause;
+    view.suspension = suspended->suspension;
     view.own_readers = suspended->own_readers;
   }
   api::ChangeRequest request = view_upgrade_request(pack(rest, {}), rest, {});

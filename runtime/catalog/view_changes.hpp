@@ -26,6 +26,9 @@ class ViewChanges {
   bool drop(std::uint64_t job, const std::set<std::string>& keys);
   /// Restarts a failed dataflow without the views that its failure affects.
   void suspend(const CatalogLinks& failed, const wire::ViewJob& stored);
+  /// Lets the job's views that have resumed catch up with the others, and drops their own readers. With `wait`, it waits at most
+  /// that long, and gives up if another change comes first.
+  void rejoin(const CatalogLinks& links, std::optional<Duration> wait = {});
   /// Ends the jobs whose views have moved to another job. Call it before a job gets new links, since only the old ones record that move.
   void retire_superseded();
 
@@ -33,8 +36,8 @@ class ViewChanges {
   /// Waits until the jobs that are involved have no change in progress.
   DataflowChoices choose(const ViewEdits& edits);
   void apply_first_possible(const DataflowChoices& choices, const ViewEdits& edits);
-  /// Lets the views that have resumed catch up with the others, and drops their own readers. If it cannot, it only adds a notice.
-  void rejoin(std::uint64_t job);
+  /// Calls rejoin() for the job that `is_meant` accepts. If that fails while the job continues, it only adds a notice.
+  void try_to_rejoin(const std::function<bool(const CatalogLinks&)>& is_meant);
   bool drop_once(std::uint64_t job, const std::set<std::string>& keys);
   /// If the request is refused and one of the dataflow's jobs has changed meanwhile, the statement begins again.
   CatalogJobs::Upgrade request_upgrade(const Dataflow& dataflow, const api::ChangeRequest& request,

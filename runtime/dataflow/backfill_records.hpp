@@ -29,10 +29,11 @@ struct BackfillStep {
   std::vector<std::string> dropped = {};   // operators whose state is dropped at the switch
   std::vector<std::string> sources = {};   // all sources of the old script
   std::vector<std::string> replayed = {};  // the sources that are read again
+  bool catches_up = false;                 // one of `sources` has to read on until it reaches another
 
   friend bool operator==(const BackfillStep&, const BackfillStep&) = default;
 };
-WEIR_LAZY_RECORD(BackfillStep, choices, dropped, sources, replayed);
+WEIR_LAZY_RECORD(BackfillStep, choices, dropped, sources, replayed, catches_up);
 
 /// What a worker needs to run the new script's hidden operators beside the old script.
 struct BackfillRun {

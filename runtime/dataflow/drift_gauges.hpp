@@ -12,10 +12,16 @@ inline constexpr std::string_view kHeldTables = "held_tables";  // including pau
 inline constexpr std::string_view kDeadLetters = "dead_letters";
 inline constexpr std::string_view kTablesWithStaleRows = "tables_with_stale_rows";  // which the source has dropped
 inline constexpr std::string_view kDifferingRows = "verify_differing_rows";         // that the latest verification has not repaired
+inline constexpr std::string_view kSuspended = "suspended";                         // 1 for a source of a suspended view
 
 /// Any thread. `metrics` may be null.
 inline void show(OperatorMetrics* metrics, std::string_view gauge, double value) {
   if (metrics != nullptr) metrics->metric({std::string(gauge), MetricKind::Gauge, 0, 0, {}, {}, {}})->value = value;
+}
+
+inline void show_suspension(OperatorMetrics* metrics, const std::string& reason) {
+  show(metrics, kSuspended, 1);
+  if (metrics != nullptr) metrics->show_wait(reason);
 }
 
 }  // namespace weir::drift

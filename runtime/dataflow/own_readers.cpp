@@ -25,8 +25,10 @@ std::string shared_reader_name(std::string_view name) {
 std::string stored_name_of(const std::string& name, const OperatorNames& all) {
   if (all.stored.contains(name)) return name;
   if (is_own_reader(name)) return all.stored.contains(shared_reader_name(name)) ? shared_reader_name(name) : name;
-  const auto ends_here = [&](const std::string& stored) { return shared_reader_name(stored) == name && !all.planned.contains(stored); };
-  const auto found = std::ranges::find_if(all.stored, ends_here);
+  const auto is_removed_own_reader = [&](const std::string& stored) {
+    return shared_reader_name(stored) == name && !all.planned.contains(stored);
+  };
+  const auto found = std::ranges::find_if(all.stored, is_removed_own_reader);
   return found == all.stored.end() ? name : *found;
 }
 

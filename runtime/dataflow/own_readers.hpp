@@ -1,4 +1,4 @@
-// A view that is suspended while other views read on gets its own reader of each table that they share (sql/paused_views.hpp). That reader
+// A suspended view may get its own reader of each table that other views still read (sql/paused_views.hpp). That reader
 // begins with a copy of the shared reader's state. The names of its operators say which state that is:
 //
 //   operator := "own reader " number ": " the name of the shared reader's operator

@@ -32,11 +32,11 @@ void append_link_record(std::string& text, const std::vector<std::string>& field
 void append_link_details(std::string& text, const CatalogObject& view) {
   for (const std::string& key : view.reads) append_link_record(text, {"A", "reads", key});
   for (const std::string& source : view.sources) append_link_record(text, {"A", "source", source});
-  if (!view.failure.empty()) append_link_record(text, {"A", "failure", view.failure});
-  if (!view.layout.empty()) append_link_record(text, {"A", "layout", view.layout});
-  if (view.is_partial) append_link_record(text, {"A", "partial", "true"});
-  if (view.follows_failure) append_link_record(text, {"A", "follows", "true"});
-  if (view.pause != 0) append_link_record(text, {"A", "pause", std::to_string(view.pause)});
+  if (view.is_suspended()) append_link_record(text, {"A", "failure", view.suspension.failure});
+  if (!view.suspension.layout.empty()) append_link_record(text, {"A", "layout", view.suspension.layout});
+  if (view.suspension.is_partial) append_link_record(text, {"A", "partial", "true"});
+  if (view.suspension.follows_failure) append_link_record(text, {"A", "follows", "true"});
+  if (view.suspension.pause_group != 0) append_link_record(text, {"A", "pause", std::to_string(view.suspension.pause_group)});
   for (const auto& [table, number] : view.own_readers) append_link_record(text, {"A", "reader", std::to_string(number) + " " + table});
 }
 
@@ -44,11 +44,11 @@ void append_link_details(std::string& text, const CatalogObject& view) {
 void add_link_detail(CatalogObject& view, const std::string& name, const std::string& value) {
   if (name == "reads") view.reads.push_back(value);
   if (name == "source") view.sources.push_back(value);
-  if (name == "failure") view.failure = value;
-  if (name == "layout") view.layout = value;
-  if (name == "partial") view.is_partial = true;
-  if (name == "follows") view.follows_failure = true;
-  if (name == "pause") view.pause = parse_whole<std::uint64_t>(value).value_or(0);
+  if (name == "failure") view.suspension.failure = value;
+  if (name == "layout") view.suspension.layout = value;
+  if (name == "partial") view.suspension.is_partial = true;
+  if (name == "follows") view.suspension.follows_failure = true;
+  if (name == "pause") view.suspension.pause_group = parse_whole<std::uint64_t>(value).value_or(0);
   if (const std::size_t space = value.find(' '); name == "reader" && space != std::string::npos)
     view.own_readers[value.substr(space + 1)] = parse_whole<std::uint64_t>(value.substr(0, space)).value_or(0);
 }
@@ -101,7 +101,7 @@ const CatalogObject* CatalogLinks::defined(const std::string& key) const {
 CatalogLinks::Version CatalogLinks::version() const {
   Version made{job};
   for (const CatalogObject& view : defines) {
-    made.digest = hash_join(made.digest, hash_bytes(view.definition + view.failure));
+    made.digest = hash_join(made.digest, hash_bytes(view.definition + view.suspension.failure));
     for (const auto& [table, number] : view.own_readers) made.digest = hash_join(made.digest, number);
   }
   return made;

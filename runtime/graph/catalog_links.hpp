@@ -4,8 +4,8 @@
 //
 //   links  := job "," name "," ";" (("D" | "U") "," object ";" detail*)* ("R," job "," digest ",;")*     defined, used and replaced
 //   object := kind "," name "," owner "," job "," definition "," (column "," type ",")*        the texts are percent-encoded
-//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial" | "follows" | "pause" | "reader") "," value ",;"
-//   value  := number " " table                                                                 of a "reader"
+//   detail := "A," ("reads" | "source" | "failure" | "layout" | "partial" | "follows" | "pause") "," value ",;"
+//           | "A,reader," number " " table ",;"
 //   list   := (links "\n")*
 //
 // Only a dataflow has details and replaced links, which releases before 0.22 cannot read. A dataflow is a job that maintains stored
@@ -37,6 +37,15 @@ struct CatalogObject {
     friend bool operator==(const Column&, const Column&) = default;
   };
 
+  /// A suspended view keeps its rows, but no longer changes. It has either a layout or a pause group.
+  struct Suspension {
+    std::string failure = {};       // the error that has caused it
+    std::string layout = {};        // of its rows, if its other state was dropped; see sql/suspended_view.hpp
+    std::uint64_t pause_group = 0;  // if it keeps all its state: the number of the views that resume together; see sql/paused_views.hpp
+    bool is_partial = false;        // it began at a checkpoint that queries must not see
+    bool follows_failure = false;   // the view waits only for another suspended view
+  };
+
   Kind kind = Kind::Table;
   std::string name = {};
   std::string owner = {};
@@ -47,13 +56,10 @@ struct CatalogObject {
   // The remaining fields are set only for a view of a dataflow.
   std::vector<std::string> reads = {};    // the keys of the objects that it uses, other than through a materialized view
   std::vector<std::string> sources = {};  // identify the sources of the tables among those
-  std::string failure = {};               // if not empty, why it is suspended: it keeps its rows, but no longer changes
-  std::string layout = {};                // of the rows of a suspended view; see sql/suspended_view.hpp
-  bool is_partial = false;                // it was suspended at a checkpoint that queries must not see
-  bool follows_failure = false;           // it is suspended only because another view is
-  std::uint64_t pause = 0;                // if not 0, it keeps its operators, and resumes with the other views that have this number
-  OwnReaders own_readers = {};            // see sql/paused_views.hpp
+  Suspension suspension = {};
+  OwnReaders own_readers = {};  // see sql/paused_views.hpp
 
+  bool is_suspended() const { return !suspension.failure.empty(); }
   bool is_relation() const { return kind != Kind::Function && kind != Kind::Secret; }
   bool is_of_script() const { return kind == Kind::MaterializedView && definition.empty(); }
   /// In the plan of a dataflow: a view that the job itself computes.

@@ -24,6 +24,7 @@ struct BackfillEffects {
   std::vector<std::string> dropped = {};      // the operators whose state is dropped at the switch
   std::vector<std::string> sources = {};      // all sources of the old script
   std::vector<std::string> replayed = {};     // the sources that are read again
+  bool catches_up = false;                    // as in BackfillStep
 };
 
 struct PlanEffects {

@@ -5,6 +5,7 @@
 #include <set>
 #include <sstream>
 
+#include <weir/base/mapped.hpp>
 #include <weir/dataflow/backfill_names.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_outline.hpp>
@@ -29,19 +30,38 @@ constexpr const char* kRecomputedFunctionsNote = "the code of user-defined funct
 constexpr const char* kEditedStepsNote =
     "edited Python functions apply only to rows from now on; to run all steps again for earlier rows, pass --backfill on";
 
-/// Opens the sources that the backfill reads again, and returns why one lacks its earlier rows, or an empty string.
-std::string missing_history(const sql::BackfillPlan& plan) try {
+/// Opens the sources that are read again, and returns why one lacks its earlier rows, or an empty string.
+std::string missing_history(const std::vector<sql::TableHistory>& tables) try {
   with_dry_context([&](OperatorContext& context) {
     std::set<NodeId> checked;
-    for (const sql::Recomputation* side : {&plan.of_new, &plan.of_old}) {
-      for (const auto& [table, history] : side->tables) {
-        if (history.source && checked.insert(history.live).second) rows::check_history(history.source, history.spec, context);
-      }
+    for (const sql::TableHistory& history : tables) {
+      if (history.source && checked.insert(history.live).second) rows::check_history(history.source, history.spec, context);
     }
   });
   return {};
 } catch (const Failure& failure) {
   return failure.what();
+}
+
+std::string missing_history(const sql::BackfillPlan& plan) {
+  std::vector<sql::TableHistory> tables = map_values(plan.of_new.tables);
+  for (const auto& [table, history] : plan.of_old.tables) tables.push_back(history);
+  return missing_history(tables);
+}
+
+/// A backfill reads a new table from its beginning, whatever has become of the rows that `now` has read from it. Returns why these rows are
+/// not all there, or an empty string.
+std::string missing_history_of_new_tables(const sql::PlanDifference& plans, const sql::BackfillOptions& options) try {
+  std::vector<sql::TableHistory> tables;
+  for (const sql::RelationPtr& relation : plans.now().all()) {
+    const auto* scan = dynamic_cast<const sql::Scan*>(relation.get());
+    if (scan == nullptr || plans.now().states(*scan).empty() || !plans.is_new_table(*scan)) continue;
+    const std::string& connector = scan->table().table.connected.connector();
+    if (connector != "jdbc" && connector != "view") tables.push_back(sql::history_of(*scan, plans.now(), plans.now(), options));
+  }
+  return missing_history(tables);
+} catch (const sql::BackfillObstacle& obstacle) {
+  return obstacle.what();
 }
 
 /// Adds the backfill, and the notes about edited code, to the effects of an upgrade without one.
@@ -105,11 +125,15 @@ std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::Plann
     const sql::ScriptVersion old(before, state_outlines_of(before));
     const sql::ScriptVersion now(after, state_outlines_of(after));
     const std::string backend = backfill_option(job.options, kStateBackendOption);
-    const sql::BackfillPlan plan =
-        sql::plan_backfill({old, now, {}}, {.requested = true, .backend = parse_state_backend(backend, "").or_throw()});
+    const sql::BackfillOptions chosen{.requested = true, .backend = parse_state_backend(backend, "").or_throw()};
+    const sql::PlanDifference plans(old, now, {});
+    const sql::BackfillPlan plan = sql::plan_backfill(plans, chosen);
     obstacle = plan.runs() ? missing_history(plan) : plan.obstacle;
-    for (const auto& [table, history] : plan.of_new.tables) {
-      if (obstacle.empty() && std::ranges::count(job.lost_inputs, now.name(now.source(*table))) > 0)
+    if (obstacle.empty()) obstacle = missing_history_of_new_tables(plans, chosen);
+    for (const sql::RelationPtr& table : now.all()) {
+      if (!obstacle.empty() || !table->inputs().empty() || now.states(*table).empty()) continue;
+      const bool is_read_again = plan.of_new.tables.contains(table.get()) || plans.is_new_table(*table);
+      if (is_read_again && std::ranges::count(job.lost_inputs, now.name(now.source(*table))) > 0)
         obstacle = "files of " + title_of(*table) + " were removed or replaced";
     }
   });

@@ -56,8 +56,10 @@ class Files(PausedTest):
         self.write("t", {"k": 1, "x": 1})
         self.await_rows("SELECT * FROM counted, best", [[6, 20]])
         self.assertEqual([self.is_stale(view) for view in ("counted", "shares", "best")], [False, True, True])
+        self.wait_until(lambda: "warning (suspended_view)" in self.weir("job", "1"), "the diagnosis")
         self.refused("CREATE MATERIALIZED VIEW more AS TABLE best", "has failed")
-        self.refused("ALTER MATERIALIZED VIEW shares REFRESH", "by zero")
+        self.attempt("ALTER MATERIALIZED VIEW shares REFRESH")
+        self.await_suspension("shares", "best")
         self.sql("CREATE MATERIALIZED VIEW copied AS TABLE counted")
         self.weir("rescale", "counted", "3")
         self.restart(0)
@@ -92,6 +94,34 @@ class Files(PausedTest):
         self.sql("DROP MATERIALIZED VIEW v1")
         self.await_rows("TABLE v0", [[1, 120], [9, 2]])
         self.await_current("v0")
+
+    @long_only
+    def test_the_file_with_the_bad_row_can_be_removed(self):
+        self.begin(f"shares AS {shares('x')}")
+        self.write("t", {"k": 1, "x": 0})
+        self.await_rows("TABLE counted", [[4]])
+        (self.folder / "t" / f"{self.written}.json").unlink()
+        self.wait_for(self.nodes[0], lambda: "the view will lack its unread rows" in self.weir("logs", "1"), "the warning")
+        self.restart(0)
+        self.write("t", {"k": 1, "x": 1})
+        self.await_rows("TABLE counted", [[5]])
+        self.sql("ALTER MATERIALIZED VIEW shares REFRESH")
+        self.await_rows("TABLE shares", [[1, 120], [9, 2]])
+        self.await_current("shares")
+
+    @long_only
+    def test_a_view_does_not_take_over_the_state_of_an_equal_one_with_less_history(self):
+        self.begin(f"shares AS {shares('x')}")
+        self.write("t", {"k": 1, "x": 0}, {"k": 1, "x": 1})
+        self.await_suspension("shares")
+        self.sql(f"CREATE MATERIALIZED VIEW stopgap WITH ('weir.backfill' = 'retained') AS {shares('NULLIF(x, 0)')}")
+        self.assertIn("drop one of these views", str(self.attempt(self.correction("shares", shares("NULLIF(x, 0)")))))
+        self.refused("CREATE MATERIALIZED VIEW more AS TABLE shares", "until it has caught up")
+        self.write("t", {"k": 1, "x": 2})
+        self.await_rows("SELECT a.s, b.s FROM shares a JOIN stopgap b USING (k) WHERE k = 1", [[170, 150]])
+        self.sql("DROP MATERIALIZED VIEW stopgap")
+        self.await_current("shares")
+        self.await_rows("TABLE shares", [[1, 170], [9, 2]])
 
     @long_only
     def test_the_last_view_of_a_table_keeps_its_position(self):
@@ -171,6 +201,33 @@ class Kafka(PausedTest):
         self.send([(1, 50)], minute=11)
         self.await_rows("TABLE sums", [[330], [60]])
 
+    def test_the_state_of_a_suspended_reader_does_not_grow_with_restarts(self):
+        self.add_view(f"shares AS {shares('x')}")
+        self.send([(1, 1)])
+        self.send([(1, 0)])
+        self.await_suspension("shares")
+        sizes = []
+        for _ in range(6):
+            self.attempt("ALTER MATERIALIZED VIEW shares REFRESH")
+            self.await_suspension("shares")
+            self.send([(1, 1)])
+            sizes.append(self.api("admin", "GET", "jobs/1")["newest_checkpoint"]["bytes"])
+        self.assertLess(sizes[-1], 1.5 * sizes[0], sizes)
+
+    def test_a_topic_that_only_the_failed_view_reads_continues_at_its_offsets(self):
+        self.create_table("u", "k INT")
+        self.write("u", {"k": 1})
+        self.sql("CREATE MATERIALIZED VIEW keys AS TABLE u")
+        self.add_view("shares AS SELECT k, SUM(100 / x) AS s FROM t JOIN keys USING (k) GROUP BY k")
+        self.send([(1, 1)])
+        self.sql("DROP MATERIALIZED VIEW counted")
+        self.broker.send("t", [{"k": 1, "x": x, "ts": "2026-03-01 10:00:30"} for x in (0, 2)])
+        self.await_suspension("shares")
+        self.write("u", {"k": 2})
+        self.await_rows("TABLE keys", [[1], [2]])
+        self.sql(self.correction("shares", "SELECT k, SUM(100 / NULLIF(x, 0)) AS s FROM t JOIN keys USING (k) GROUP BY k"))
+        self.await_rows("TABLE shares", [[1, 350]])
+
     def test_random_failures_and_corrections_lose_no_row(self):
         seed = int(os.environ.get("WEIR_SEED", random.randrange(10**6)))
         print(f"WEIR_SEED={seed}")
@@ -188,8 +245,10 @@ class Kafka(PausedTest):
 
         def correct(view):
             self.await_suspension(view)
-            guarded[view] = len(poisons[view])
-            self.wait_until(lambda: "error" not in self.attempt(self.correction(view, query(view))), f"the correction of {view}")
+            guarded[view] += 1  # the view may meet its other value while it catches up
+            if "error" in self.attempt(self.correction(view, query(view))) or view in failing():
+                guarded[view] = len(poisons[view])
+                self.wait_until(lambda: "error" not in self.attempt(self.correction(view, query(view))), f"the correction of {view}")
 
         for view in poisons:
             self.add_view(f"{view} AS {query(view)}")

@@ -8,9 +8,10 @@ namespace weir {
 namespace {
 
 std::string own_cause_of(const CatalogObject& view) {
-  if (view.failure.empty())
+  if (!view.is_suspended())
     return view.own_readers.empty() ? "" : "'" + view.name + "' has yet to catch up with the other views of its job";
-  const std::string failed = view.pause != 0 && view.follows_failure ? "a view that is suspended with '" : "the query of '";
+  const std::string failed =
+      view.suspension.pause_group != 0 && view.suspension.follows_failure ? "a view that is suspended with '" : "the query of '";
   return failed + view.name + "' has failed; SHOW CREATE MATERIALIZED VIEW shows the error";
 }
 
@@ -23,7 +24,7 @@ class StaleViewFinder {
       for (CatalogObject& view : links->defines) view.job = id;
       for (const CatalogLinks& part : links->by_object()) {
         for (const CatalogObject& view : part.defines)
-          views_[{id, view.key()}] = {view.name, own_cause_of(view), view.is_partial, part.uses};
+          views_[{id, view.key()}] = {view.name, own_cause_of(view), view.suspension.is_partial, part.uses};
       }
     }
   }

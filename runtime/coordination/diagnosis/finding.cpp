@@ -14,8 +14,8 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Cause::LateData)
     "full_disk",     "lost_node",   "quarantine",          "memory_limit",    "failed",           "no_slots",        "silent_worker",
     "server_away",   "restarts",    "failing_checkpoints", "failing_uploads", "silent_partition", "slow_event_time", "exploding_join",
     "hot_key",       "skew",        "slow_calls",          "slow_sink",       "slow_disk",        "blocking_code",   "heavy_code",
-    "no_free_cores", "slow_source", "backpressure",        "slow_checkpoint", "held_tables",      "differing_rows",  "bad_rows",
-    "late_data"};
+    "no_free_cores", "slow_source", "backpressure",        "slow_checkpoint", "suspended_view",   "held_tables",     "differing_rows",
+    "bad_rows",      "late_data"};
 
 }  // namespace
 

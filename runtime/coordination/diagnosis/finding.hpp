@@ -43,6 +43,7 @@ enum class Cause : std::uint8_t {
   SlowSource,
   Backpressure,
   SlowCheckpoint,
+  SuspendedView,
   HeldTables,
   DifferingRows,
   BadRows,

@@ -9,6 +9,7 @@
 #include <weir/coordination/job_picture.hpp>
 #include <weir/coordination/phrases.hpp>
 #include <weir/coordination/worker_errors.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
 
 namespace weir::diagnosis {
 namespace {
@@ -176,12 +177,24 @@ const char* advice_on_server(const std::string& reason) {
   return "The job resumes automatically when the server responds, without data loss.";
 }
 
+Finding suspended_view(const OperatorFigures& source, std::uint32_t vertex) {
+  return {.cause = Cause::SuspendedView,
+          .level = Level::Warning,
+          .sentence = phrase::line(source.waits),
+          .advice = "Correct the query or the data, and run ALTER MATERIALIZED VIEW. The job's other views continue.",
+          .place = {.vertex = vertex, .operator_name = source.name, .mark = "suspended"}};
+}
+
 void find_absent_servers(const JobObservation& job, Findings& findings) {
   std::set<std::string> named;
   for (const auto& [task, figures] : *job.figures) {
     for (const OperatorFigures& op : figures.operators) {
       if (op.waits.empty() || task >= job.shape->tasks.size() || !named.insert(op.name).second) continue;
       const std::uint32_t vertex = job.shape->tasks[task].vertex;
+      if (std::ranges::count(op.metrics, drift::kSuspended, &MetricFigures::name) > 0) {
+        findings.push_back(suspended_view(op, vertex));
+        continue;
+      }
       const std::vector<ShapeOperator>& chain = job.shape->vertices[vertex].operators;
       const auto planned = std::ranges::find(chain, op.name, &ShapeOperator::name);
       const std::string waits = (planned == chain.end() ? phrase::name(op.name) : operator_text(*planned)) + " waits for its server";

@@ -11,6 +11,7 @@
 #include <weir/base/version.hpp>
 #include <weir/coordination/backfill_state.hpp>
 #include <weir/dataflow/backfill_names.hpp>
+#include <weir/dataflow/own_readers.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/state_effects.hpp>
 #include <weir/graph/catalog_links.hpp>
@@ -243,6 +244,7 @@ class ChangeBuilder {
   /// Checks what only the leader knows. The messages complete the sentence "there is no backfill, because".
   void add_backfill(const BackfillStep& filling) {
     if (job_.attempt == 0) throw Failure("the job has not started yet");
+    if (job_.ended() && filling.catches_up) throw Failure(job_.failed() ? "the job has failed" : "the job is stopped");
     if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); }))
       throw Failure("another upgrade of the job has not finished");
     for (const api::NodeInfo& node : nodes_) {
@@ -252,7 +254,8 @@ class ChangeBuilder {
     const bool needs_all = !filling.choices.retained && !job_.manifests.empty();
     for (const std::string& table : filling.replayed) {
       if (needs_all && backfill::has_lost_input(job_.manifests.front(), table))
-        throw Failure("files of table '" + table + "' were removed or replaced after the job had read them; " + backfill::kRetainedAdvice);
+        throw Failure("files of table '" + shared_reader_name(table) + "' were removed or replaced after the job had read them; " +
+                      backfill::kRetainedAdvice);
     }
     step().backfill = filling;
     if (auto& sinks = step().options[backfill::kSinksOption]; sinks && sinks->empty()) sinks.reset();

@@ -107,7 +107,7 @@ bool BackfillRequest::is_possible() const { return !is_declined_ && obstacle_.em
 
 api::ChangeRequest BackfillRequest::with_backfill(api::ChangeRequest request) const {
   const BackfillEffects& planned = report_->backfill;
-  request.backfill = BackfillStep{choices_, planned.dropped, planned.sources, planned.replayed};
+  request.backfill = BackfillStep{choices_, planned.dropped, planned.sources, planned.replayed, planned.catches_up};
   request.options[backfill::kSinksOption] = backfill::with_incomplete_results(backfill::to_list(planned.deliveries), planned.incomplete);
   StateNotes notes = planned.notes;
   for (const std::string& name : choices_.accepted)

@@ -23,7 +23,8 @@ namespace api {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Note, code, subject, text, consent)
 }
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PlanEffect, note, consent, implied_by)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BackfillEffects, notes, incomplete, keyed_sinks, other_sinks, deliveries, dropped, sources, replayed)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BackfillEffects, notes, incomplete, keyed_sinks, other_sinks, deliveries, dropped, sources, replayed,
+                                   catches_up)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PlanEffects, effects, incomplete, removed, is_compared, obstacle, backfill)
 
 namespace {

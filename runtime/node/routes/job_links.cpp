@@ -52,7 +52,7 @@ Result<std::optional<std::string>, EntryError> job_links(const std::filesystem::
   }
   // A bundle from another cluster, or one that was made by hand, has not passed the check that the statements make.
   const auto has_details = [](const CatalogObject& view) {
-    return !view.reads.empty() || !view.sources.empty() || !view.failure.empty() || !view.layout.empty();
+    return !view.reads.empty() || !view.sources.empty() || view.is_suspended() || !view.suspension.layout.empty();
   };
   if ((!links->replaces.empty() || std::ranges::any_of(links->defines, has_details)) &&
       entries->local()->find(kClusterEntries, kDataflowsEntry) == nullptr) {

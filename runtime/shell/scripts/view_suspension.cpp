@@ -56,8 +56,8 @@ class SuspensionPlanner {
     CatalogLinks views = affected_views();
     for (CatalogObject& view : views.defines) {
       const auto& sink = static_cast<const sql::Sink&>(*sink_of(view));
-      view.layout = sink.view_layout(job_.planned.relations->streams.at(&sink.input())).text();
-      view.is_partial = !failed_.job.is_cut;
+      view.suspension.layout = sink.view_layout(job_.planned.relations->streams.at(&sink.input())).text();
+      view.suspension.is_partial = !failed_.job.is_cut;
       view.own_readers.clear();
     }
     const sql::PlannedScript remaining = plan_with(views);
@@ -84,16 +84,16 @@ class SuspensionPlanner {
   std::multimap<NodeId, const sql::Scan*> sources_of(const CatalogObject& view) const {
     return sql::sources_below(sink_of(view), job_.planned);
   }
-  bool continues(const CatalogObject& view) const { return view.failure.empty() && !errors_.contains(view.key()); }
+  bool continues(const CatalogObject& view) const { return !view.is_suspended() && !errors_.contains(view.key()); }
 
   /// Returns the views that are to be suspended, with their errors.
   CatalogLinks affected_views() const {
     CatalogLinks affected;
     for (CatalogObject view : job_.views) {
-      if (!view.failure.empty() || continues(view)) continue;
-      view.failure = errors_.at(view.key());
-      view.follows_failure = bystanders_.contains(view.key()) ||
-                             std::ranges::any_of(view.reads, [&](const std::string& key) { return errors_.contains(key); });
+      if (view.is_suspended() || continues(view)) continue;
+      view.suspension.failure = errors_.at(view.key());
+      view.suspension.follows_failure = sharing_reader_.contains(view.key()) ||
+                                        std::ranges::any_of(view.reads, [&](const std::string& key) { return errors_.contains(key); });
       affected.defines.push_back(std::move(view));
     }
     const auto remains = [&](const CatalogObject& view) { return continues(view); };
@@ -113,11 +113,11 @@ class SuspensionPlanner {
 
   SuspensionPlan plan_pause() {
     if (!failed_.job.is_cut) throw Failure("the last checkpoint is unaligned, or inside a source transaction");
-    add_bystanders();
+    add_views_sharing_reader();
     CatalogLinks views = affected_views();
-    const std::set<std::string> tables = tables_to_read_apart(views);
+    const std::set<std::string> tables = tables_needing_own_reader(views);
     for (CatalogObject& view : views.defines) {
-      view.pause = failed_.job.checkpoint;
+      view.suspension.pause_group = failed_.job.checkpoint;
       for (const std::string& table : tables) view.own_readers[table] = failed_.job.checkpoint;
     }
     const sql::PlannedScript paused = plan_with(views);
@@ -128,22 +128,23 @@ class SuspensionPlanner {
   }
 
   /// Views that are catching up together have the same own readers, so all of them pause if one does.
-  void add_bystanders() {
+  void add_views_sharing_reader() {
     for (std::size_t known = 0; std::exchange(known, errors_.size()) != errors_.size();) {
       std::map<std::string, std::string> paused;  // readers with an error
-      for (const CatalogObject& view : affected_views().defines) {
-        for (const std::string& reader : sql::own_readers_below(sink_of(view), job_.planned)) paused[reader] = view.failure;
+      for (const CatalogObject& view : job_.views) {
+        if (view.is_suspended() || continues(view)) continue;
+        for (const std::string& reader : sql::own_readers_below(sink_of(view), job_.planned)) paused[reader] = errors_.at(view.key());
       }
       for (const CatalogObject& view : job_.views) {
         for (const std::string& reader : sql::own_readers_below(sink_of(view), job_.planned)) {
-          if (paused.contains(reader) && errors_.try_emplace(view.key(), paused.at(reader)).second) bystanders_.insert(view.key());
+          if (paused.contains(reader) && errors_.try_emplace(view.key(), paused.at(reader)).second) sharing_reader_.insert(view.key());
         }
       }
     }
   }
 
-  /// Returns the tables of the views whose sources other views go on reading.
-  std::set<std::string> tables_to_read_apart(const CatalogLinks& views) const {
+  /// Returns the tables of the views whose sources other views still read.
+  std::set<std::string> tables_needing_own_reader(const CatalogLinks& views) const {
     std::multimap<NodeId, const sql::Scan*> running;
     for (const CatalogObject& view : job_.views) {
       if (continues(view)) running.merge(sources_of(view));
@@ -171,7 +172,7 @@ class SuspensionPlanner {
   const sql::PlannedScript script_;
   const sql::ScriptJob& job_;
   std::map<std::string, std::string> errors_;  // of the affected views, by key
-  std::set<std::string> bystanders_;           // the keys of those that depend on no failed operator
+  std::set<std::string> sharing_reader_;       // the keys of those that are affected only through a shared own reader
 };
 
 }  // namespace

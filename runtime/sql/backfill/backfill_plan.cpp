@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
-#include <weir/dataflow/own_readers.hpp>
+#include <weir/dataflow/state_effects.hpp>
 #include <weir/sql/index_relation.hpp>
 #include <weir/sql/paused_views.hpp>
 #include <weir/sql/repeatability.hpp>
@@ -119,18 +119,14 @@ class BackfillPlanner {
     return candidates;
   }
 
-  /// State that was filled by an own reader can continue with the shared reader only at a checkpoint at which both have the same positions.
+  /// On one reader, equal queries share their state. Their histories may differ, though, so neither state can stand for the other.
   void plan_catch_ups() {
-    for (const RelationPtr& relation : now_.all()) {
-      if (relation->inputs().empty() || now_.states(*relation).empty() || plan_.rebuilt.contains(relation.get())) continue;
-      const Relation* stored = old_.owner_of(now_.name(now_.states(*relation).back()));
-      if (stored == nullptr) continue;
-      for (const auto& [node, own] : sources_below(stored->shared_from_this(), old_.job())) {
-        const std::optional<NodeId> shared = now_.node_named(shared_reader_name(old_.name(node)));
-        if (!is_own_reader(old_.name(node)) || now_.node_named(old_.name(node)) || !shared) continue;
-        const Relation* live = old_.owner_of(now_.name_in(old_, *shared));
-        if (live != own) plan_.catch_ups.try_emplace(node, catch_up_of(*own, *live, old_, options_));
-      }
+    for (const auto& [own, shared] : plans_.rejoining_readers(plan_.rebuilt))
+      plan_.catch_ups.emplace(old_.source(*own), catch_up_of(*own, *shared, old_, options_));
+    for (const RelationPtr& relation : plan_.catch_ups.empty() ? Relations() : old_.all()) {
+      if (relation->inputs().empty() || old_.states(*relation).empty()) continue;
+      if (const std::string& name = old_.name(old_.states(*relation).back()); !now_.node_named(name))
+        throw BackfillObstacle(display_name(name) + " would be replaced by the state of another view; drop one of these views");
     }
   }
 
@@ -174,6 +170,9 @@ class BackfillPlanner {
 
   TableHistory history_for(const Relation& leaf, const ScriptVersion& version, const RowDemand& demand) const {
     TableHistory history = history_of(leaf, version, old_, options_);
+    if (history.kind != TableHistory::Kind::Replay && !version.states(leaf).empty() &&
+        version.relations().paused.contains(version.source(leaf)))
+      throw BackfillObstacle(title_of(leaf) + " is not read while its view stays suspended");
     if (history.kind == TableHistory::Kind::Snapshot && history.spec.is_snapshot && demand.history &&
         !version.fingerprint(leaf).watermarks.empty())
       require_request("a new snapshot of " + title_of(leaf) + " lacks the earlier versions of its rows, and is not ordered by event time");

@@ -27,6 +27,7 @@ class BackfillReporter {
     for (const auto& [reader, history] : plan_.catch_ups)
       found_.notes.push_back(
           {note_code::kBackfilled, old_.name(reader), "the own reader of " + history.text + " catches up, and is dropped"});
+    found_.catches_up = !plan_.catch_ups.empty();
     add_operators();
     return std::move(found_);
   }

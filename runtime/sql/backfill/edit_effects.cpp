@@ -67,6 +67,10 @@ class EditEffectFinder {
     }
     for (const PlanOutput& output : plans_.outputs(plans_.changed())) add_output(output);
     for (const Sink* sink : old_.sinks()) add_if_removed(*sink);
+    for (const auto& [own, shared] : plans_.rejoining_readers(plans_.changed())) {
+      const std::string text = "a view can return to the shared reader of " + title_of(*own) + " only by a backfill";
+      found_.effects.push_back({{note_code::kInputChanged, old_.name(old_.source(*own)), text}, consent::kRefused});
+    }
     return std::move(found_);
   }
 

@@ -11,6 +11,7 @@ struct JobRelations {
   std::map<const Relation*, std::vector<NodeId>> states = {};  // as in GraphBuilder
   std::size_t nodes = 0;                                       // later nodes of the graph belong to no relation
   std::map<std::string, std::uint64_t> functions = {};         // UserFunctions::definitions()
+  std::set<NodeId> paused = {};                                // the sources of suspended views
 };
 
 }  // namespace weir::sql

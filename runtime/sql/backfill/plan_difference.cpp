@@ -1,8 +1,10 @@
 #include <weir/sql/plan_difference.hpp>
 
+#include <weir/dataflow/own_readers.hpp>
 #include <weir/dataflow/plan_record.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/sql/option_fingerprints.hpp>
+#include <weir/sql/paused_views.hpp>
 #include <weir/sql/repeatability.hpp>
 #include <weir/sql/suspended_view.hpp>
 #include <weir/sql/table_dataset.hpp>
@@ -110,6 +112,22 @@ const Sink* PlanDifference::old_sink_of(const Sink& sink) const {
       found = other;
   }
   return found;
+}
+
+std::map<const Relation*, const Relation*> PlanDifference::rejoining_readers(const RelationSet& rebuilt) const {
+  std::map<const Relation*, const Relation*> readers;
+  if (std::ranges::none_of(old_.graph().nodes, is_own_reader, &GraphNode::name)) return readers;
+  for (const RelationPtr& relation : now_.all()) {
+    if (relation->inputs().empty() || now_.states(*relation).empty() || rebuilt.contains(relation.get())) continue;
+    const Relation* stored = old_.owner_of(now_.name(now_.states(*relation).back()));
+    if (stored == nullptr) continue;
+    for (const auto& [node, own] : sources_below(stored->shared_from_this(), old_.job())) {
+      const std::optional<NodeId> shared = now_.node_named(shared_reader_name(old_.name(node)));
+      if (!is_own_reader(old_.name(node)) || now_.node_named(old_.name(node)) || !shared) continue;
+      if (const Relation* live = old_.owner_of(now_.name_in(old_, *shared)); live != own) readers.emplace(own, live);
+    }
+  }
+  return readers;
 }
 
 bool PlanDifference::is_new_table(const Relation& relation) const {

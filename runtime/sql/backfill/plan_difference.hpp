@@ -50,6 +50,9 @@ class PlanDifference {
 
   /// Returns the views and sinks, given that the relations in `rebuilt` lose their state, and that a backfill runs those in `computed`.
   std::vector<PlanOutput> outputs(const RelationSet& rebuilt, const RelationSet& computed = {}) const;
+  /// Returns the own readers (paused_views.hpp) of the old plan whose state continues with the shared reader, each with that reader of the
+  /// old plan. This needs a checkpoint at which both have the same positions.
+  std::map<const Relation*, const Relation*> rejoining_readers(const RelationSet& rebuilt) const;
   bool is_new_table(const Relation& relation) const;
   bool reads_only_new_tables(const Sink& sink) const;
 

@@ -256,7 +256,7 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
   });
   relations->nodes = job.graph.nodes.size();
   job.relations = relations;
-  if (!parts_->paused_views.empty()) pause_views(job, parts_->paused_views);
+  if (!parts_->paused_views.empty()) relations->paused = pause_views(job, parts_->paused_views);
   for (const PlannedMirror& mirror : parts_->mirrors) append_mirror(job, mirror);
   return job;
 }

@@ -30,7 +30,7 @@ class NamedRelations {
  public:
   /// A stored materialized view is bound once for each choice of readers.
   using StoredViews = std::map<std::pair<CatalogEntryPtr, OwnReaders>, RelationPtr>;
-  /// What the stored materialized views whose queries are being bound have determined.
+  /// The settings that a query inherits from the outermost stored materialized view that contains it.
   struct Enclosing {
     OwnReaders own_readers = {};
     bool is_paused = false;

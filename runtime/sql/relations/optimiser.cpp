@@ -20,6 +20,7 @@
 #include <weir/sql/join_merging.hpp>
 #include <weir/sql/join_ordering.hpp>
 #include <weir/sql/over_window.hpp>
+#include <weir/sql/paused_views.hpp>
 #include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/shared_sources.hpp>
 #include <weir/sql/sink.hpp>
@@ -299,6 +300,7 @@ class Optimiser {
     const std::set<const Relation*> compacted = scans_to_compact(plan_.sinks);
     const std::set<const Relation*> matched = scans_with_matched_metadata(plan_.sinks);
     const std::set<const Relation*> ordered = scans_read_as_changes(plan_.sinks);
+    const std::set<const Relation*> paired = scans_with_own_reader(plan_.sinks);
     rewrite([&](const Relation& old, RelationPtr now) {
       if (dynamic_cast<const Scan*>(now.get()) == nullptr) return now;
       Scan::Spec spec = static_cast<const Scan&>(*now).spec();
@@ -308,6 +310,7 @@ class Optimiser {
       spec.in_order = ordered.contains(&old);
       spec.watermark_grid = Duration(grids.at(&old));
       const auto scan = std::make_shared<Scan>(std::move(spec), now->location());
+      if (paired.contains(&old)) return RelationPtr(scan);
       const std::optional<std::uint64_t> limit = limit_on(old, readers);
       const RelationPtr narrowed = limit ? scan->with_limit(*limit) : scan->with_pushed_filters(common_conjuncts(readers.at(&old)));
       return narrowed != nullptr ? narrowed : RelationPtr(scan);

@@ -282,8 +282,7 @@ std::string ScannedTable::reader_name() const {
 bool Scan::may_skip_rows() const {
   // Rows that the connector skips would not advance the watermark, which would change which other rows are late.
   const bool moves_watermark = table().watermark && spec_.timed && !table().never_late;
-  // An own reader must be able to stop at the positions of the shared one.
-  return !moves_watermark && properties().append_only() && table().own_reader == 0;
+  return !moves_watermark && properties().append_only();
 }
 
 RelationPtr Scan::with_pushed_filters(const Expressions& conjuncts) const {

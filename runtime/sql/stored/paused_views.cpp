@@ -6,11 +6,12 @@
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/scan.hpp>
 #include <weir/sql/script_version.hpp>
+#include <weir/sql/suspended_view.hpp>
 
 namespace weir::sql {
 namespace {
 
-void pause_source(GraphNode& source, std::string reason) {
+void suspend_source(GraphNode& source, std::string reason) {
   auto* with_cleanup = source.make.target<FactoryWithCleanup>();
   OperatorFactory& make = with_cleanup != nullptr ? with_cleanup->make : source.make;
   make = [unpaused = std::move(make), reason = std::move(reason)] {
@@ -41,6 +42,22 @@ std::set<std::string> own_readers_below(const RelationPtr& relation, const Plann
   return names;
 }
 
+std::set<const Relation*> scans_with_own_reader(const Relations& sinks) {
+  std::multimap<CatalogEntryPtr, const Scan*> scans;
+  std::set<CatalogEntryPtr> tables;
+  for (const RelationPtr& relation : inputs_first(sinks)) {
+    const auto* scan = dynamic_cast<const Scan*>(relation.get());
+    if (scan == nullptr) continue;
+    scans.emplace(scan->table().table.entry, scan);
+    if (scan->table().own_reader != 0) tables.insert(scan->table().table.entry);
+  }
+  std::set<const Relation*> found;
+  for (const auto& [table, scan] : scans) {
+    if (tables.contains(table)) found.insert(scan);
+  }
+  return found;
+}
+
 std::string obstacle_to_own_reader(const Scan& scan, const PlannedJob& job) {
   const std::vector<NodeId>& states = job.relations->states.at(&scan);
   const rows::ConnectedTable& table = scan.table().table.connected;
@@ -51,7 +68,7 @@ std::string obstacle_to_own_reader(const Scan& scan, const PlannedJob& job) {
   return {};
 }
 
-void pause_views(PlannedJob& job, const std::map<std::string, std::string>& failures) {
+std::set<NodeId> pause_views(PlannedJob& job, const std::map<std::string, std::string>& failures) {
   std::map<NodeId, std::string> paused;  // with the name of a view
   for (const RelationPtr& sink : job.relations->sinks) {
     const std::string& view = static_cast<const Sink&>(*sink).name();
@@ -68,8 +85,12 @@ void pause_views(PlannedJob& job, const std::map<std::string, std::string>& fail
         throw SqlError(sink->location(), title_of(*scan) + " is paused until the failed view '" + paused.at(node) + "' is altered");
     }
   }
-  for (const auto& [node, view] : paused)
-    pause_source(job.graph.nodes[node], "materialized view '" + view + "' is suspended until it is altered: " + failures.at(view));
+  std::set<NodeId> sources;
+  for (const auto& [node, view] : paused) {
+    suspend_source(job.graph.nodes[node], suspension_reason(view, failures.at(view)));
+    sources.insert(node);
+  }
+  return sources;
 }
 
 }  // namespace weir::sql

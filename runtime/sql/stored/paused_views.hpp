@@ -1,5 +1,5 @@
 // If no backfill could compute a failed view again, it is suspended together with its operators and their state, and its sources are paused
-// at the checkpoint before the failure. Of a table that other views go on reading, it gets a reader of its own (dataflow/own_readers.hpp).
+// at the checkpoint before the failure. It gets its own reader of each table that other views still read (dataflow/own_readers.hpp).
 // Once the view is corrected, that reader catches up with the shared one, and is dropped.
 #pragma once
 
@@ -20,10 +20,14 @@ std::multimap<NodeId, const Scan*> sources_below(const RelationPtr& relation, co
 /// Returns the names of the own readers below the relation. Only relations with equal results here are at the same point of their input.
 std::set<std::string> own_readers_below(const RelationPtr& relation, const PlannedJob& job);
 
+/// Returns all scans of the tables that have an own reader. They must skip no input, or their positions could never become equal.
+std::set<const Relation*> scans_with_own_reader(const Relations& sinks);
+
 /// Returns why a view cannot get its own reader of the scan's table, or an empty string.
 std::string obstacle_to_own_reader(const Scan& scan, const PlannedJob& job);
 
-/// Makes the sources of the views read nothing. `failures` has the error of each view. Throws SqlError if another view needs such a source.
-void pause_views(PlannedJob& job, const std::map<std::string, std::string>& failures);
+/// Makes the sources of the views read nothing, and returns them. `failures` has the error of each view. Throws SqlError if another view needs
+/// such a source.
+std::set<NodeId> pause_views(PlannedJob& job, const std::map<std::string, std::string>& failures);
 
 }  // namespace weir::sql

@@ -39,11 +39,21 @@ std::string source_of_table(const CatalogEntryPtr& table, const rows::TableConne
   return std::string(is_exclusive ? 1 : 0, kExclusiveSource) + (shared.empty() ? kind + ascii::lowercase(table->name.text) : shared);
 }
 
-/// The outermost view decides whether the rows are paused, and which readers deliver them. `view` is null if it is new.
+/// `view` is null if it is new.
 NamedRelations::Enclosing enclosing_of(const CatalogObject* view, const NamedRelations& named) {
-  NamedRelations::Enclosing made = named.enclosing().value_or(NamedRelations::Enclosing{.is_paused = view != nullptr && view->pause != 0});
-  if (view != nullptr) made.own_readers.insert(view->own_readers.begin(), view->own_readers.end());
-  return made;
+  if (named.enclosing() || view == nullptr) return named.enclosing().value_or(NamedRelations::Enclosing());
+  return {view->own_readers, view->suspension.pause_group != 0};
+}
+
+/// A view that is behind the others can be read only by the views that are behind with it.
+void require_readable(const CatalogObject& view, const NamedRelations::Enclosing& reader) {
+  if (reader.is_paused) return;
+  if (view.is_suspended() && reader.own_readers.empty()) {
+    throw SqlError(sqlstate::kWrongObjectState, {},
+                   view.label() + " has failed, and cannot be read by another view; correct it with ALTER MATERIALIZED VIEW first");
+  }
+  if (!view.own_readers.empty() && reader.own_readers.empty())
+    throw SqlError(sqlstate::kWrongObjectState, {}, view.label() + " cannot be read by another view until it has caught up");
 }
 
 }  // namespace
@@ -52,10 +62,7 @@ RelationPtr bind_stored_view(const CatalogEntryPtr& view, NamedRelations& named,
   const ViewSettings& given = view->table.options;
   const CatalogObject* object = of_reader.catalog->stored()->object(CatalogObject::Kind::MaterializedView, view->name.text);
   NamedRelations own = named.nested(enclosing_of(object, named));
-  if (object != nullptr && !object->failure.empty() && !own.enclosing()->is_paused && is_in_stored_text(view->name.location)) {
-    throw SqlError(sqlstate::kWrongObjectState, {},
-                   object->label() + " has failed, and cannot be read by another view; correct it with ALTER MATERIALIZED VIEW first");
-  }
+  if (object != nullptr && is_in_stored_text(view->name.location)) require_readable(*object, *own.enclosing());
   if (RelationPtr known = own.view(view)) return known;
   PostgresContext postgres{.order = {.is_legacy = grammar_of_view(given) != Grammar::Postgres}, .has_session = false};
   ScriptSettings settings = script_settings_of(given);
@@ -91,11 +98,12 @@ AddedView add_stored_view(const syntax::Name& name, const Catalog& catalog, JobP
   const bool is_alone = stored->names(&CatalogObject::is_local_view).size() == 1;
   if (!is_alone && !may_share_job(settings)) throw SqlError(name.location, "the settings of " + object->label() + " need a job of its own");
   AddedView added{*object, check_expansion({.from = syntax::From{.path = {{"weir"}, {"public"}, name}}}, catalog)};
-  if (object->layout.empty()) added.object.columns = catalog_columns(planner.add_view(entry, catalog, script_settings_of(settings)));
+  if (object->suspension.layout.empty())
+    added.object.columns = catalog_columns(planner.add_view(entry, catalog, script_settings_of(settings)));
   else planner.add_view(entry, suspended_rows(*object, name.location), script_settings_of(settings));
-  if (object->pause != 0) planner.pause_view(object->name, object->failure);
+  if (object->suspension.pause_group != 0) planner.pause_view(object->name, object->suspension.failure);
   record_inputs(added.object, object->key(), catalog, planner);
-  if (is_alone && object->failure.empty() && !joins_dataflow(settings)) {
+  if (is_alone && !object->is_suspended() && !joins_dataflow(settings)) {
     added.object.reads.clear();
     added.object.sources.clear();
   }

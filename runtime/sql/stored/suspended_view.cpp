@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include <weir/base/parse_whole.hpp>
-#include <weir/connectors/server_wait.hpp>
+#include <weir/dataflow/drift_gauges.hpp>
 #include <weir/sql/fingerprint.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/sink.hpp>
@@ -18,17 +18,12 @@ class SuspendedSource final : public SourceOperator {
   explicit SuspendedSource(std::string reason) : reason_(std::move(reason)) {}
 
   bool opens_ahead() const override { return true; }
-  void open(OperatorContext& context) override { context_ = &context; }
+  void open(OperatorContext& context) override { drift::show_suspension(context.metrics(), reason_); }
 
-  Poll poll(std::size_t /*max_records*/) override {
-    if (!wait_) wait_.emplace(*context_).begin(reason_);
-    return {Poll::State::Wait, context_->now() + std::chrono::hours(1)};
-  }
+  Poll poll(std::size_t /*max_records*/) override { return {Poll::State::Wait, {}}; }
 
  private:
   std::string reason_;
-  OperatorContext* context_ = nullptr;
-  std::optional<ServerWait> wait_;
 };
 
 class SuspendedRows final : public Relation {
@@ -62,9 +57,7 @@ class SuspendedRows final : public Relation {
     node.kind = GraphNode::Kind::Source;
     node.times = GraphNode::Times::None;
     node.parallelism = node.most_parallelism = 1;
-    node.make = [reason = "materialized view '" + spec_.view + "' is suspended until it is altered: " + spec_.failure] {
-      return std::make_unique<SuspendedSource>(reason);
-    };
+    node.make = [reason = suspension_reason(spec_.view, spec_.failure)] { return std::make_unique<SuspendedSource>(reason); };
     return builder.add(std::move(node), {}, row_type());
   }
 
@@ -73,9 +66,9 @@ class SuspendedRows final : public Relation {
 };
 
 ViewLayout layout_of_suspended(const CatalogObject& view, const Location& location) {
-  const std::size_t end = view.layout.find(';');
-  ViewLayout layout{{}, view.layout.substr(end + 1)};
-  std::istringstream numbers(view.layout.substr(0, end));
+  const std::size_t end = view.suspension.layout.find(';');
+  ViewLayout layout{{}, view.suspension.layout.substr(end + 1)};
+  std::istringstream numbers(view.suspension.layout.substr(0, end));
   for (std::string number; std::getline(numbers, number, ',');) {
     layout.partitioned_by.push_back(parse_whole<std::uint32_t>(number).value_or(kNoColumn));
     if (layout.partitioned_by.back() >= view.columns.size()) throw SqlError(location, "the layout of " + view.label() + " is damaged");
@@ -85,10 +78,14 @@ ViewLayout layout_of_suspended(const CatalogObject& view, const Location& locati
 
 }  // namespace
 
+std::string suspension_reason(const std::string& view, const std::string& failure) {
+  return "materialized view '" + view + "' is suspended until it is altered: " + failure;
+}
+
 RelationPtr suspended_rows(const CatalogObject& view, const Location& location) {
   Properties properties{.columns = {}, .changes = Changes::Retracts};
   for (const auto& [name, type] : fields_of_object(view)) properties.columns.push_back({name, type});
-  SuspendedRows::Spec spec{view.name, view.failure, layout_of_suspended(view, location)};
+  SuspendedRows::Spec spec{view.name, view.suspension.failure, layout_of_suspended(view, location)};
   return std::make_shared<SuspendedRows>(std::move(properties), std::move(spec), location);
 }
 

@@ -18,6 +18,9 @@ struct ViewLayout {
   std::string text() const { return identity_of(partitioned_by) + ";" + table; }
 };
 
+/// Returns the text with which the job's health explains why the view's source waits.
+std::string suspension_reason(const std::string& view, const std::string& failure);
+
 /// Returns the input of a view that has a `failure`, a `layout` and columns. Throws SqlError.
 RelationPtr suspended_rows(const CatalogObject& view, const Location& location);
 
