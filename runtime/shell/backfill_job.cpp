@@ -119,8 +119,8 @@ std::vector<std::string> incomplete_results_of(const Options& options) {
   return backfill::incomplete_results(backfill_option(options, backfill::kSinksOption));
 }
 
-std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const BackfilledJob& job) {
-  std::string obstacle;
+BackfillProspect prospect_of_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const BackfilledJob& job) {
+  BackfillProspect found;
   sql::run_on_deep_stack([&] {
     const sql::ScriptVersion old(before, state_outlines_of(before));
     const sql::ScriptVersion now(after, state_outlines_of(after));
@@ -128,16 +128,17 @@ std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::Plann
     const sql::BackfillOptions chosen{.requested = true, .backend = parse_state_backend(backend, "").or_throw()};
     const sql::PlanDifference plans(old, now, {});
     const sql::BackfillPlan plan = sql::plan_backfill(plans, chosen);
-    obstacle = plan.runs() ? missing_history(plan) : plan.obstacle;
-    if (obstacle.empty()) obstacle = missing_history_of_new_tables(plans, chosen);
-    for (const sql::RelationPtr& table : now.all()) {
-      if (!obstacle.empty() || !table->inputs().empty() || now.states(*table).empty()) continue;
-      const bool is_read_again = plan.of_new.tables.contains(table.get()) || plans.is_new_table(*table);
-      if (is_read_again && std::ranges::count(job.lost_inputs, now.name(now.source(*table))) > 0)
-        obstacle = "files of " + title_of(*table) + " were removed or replaced";
+    found.obstacle = plan.runs() ? missing_history(plan) : plan.obstacle;
+    if (found.obstacle.empty()) found.obstacle = missing_history_of_new_tables(plans, chosen);
+    for (const sql::RelationPtr& relation : now.all()) {
+      const auto* table = dynamic_cast<const sql::Scan*>(relation.get());
+      if (table == nullptr || now.states(*table).empty() || (!plan.of_new.tables.contains(table) && !plans.is_new_table(*table))) continue;
+      found.needs_topic = found.needs_topic || table->table().table.connected.connector().ends_with("kafka");
+      if (found.obstacle.empty() && std::ranges::count(job.lost_inputs, now.name(now.source(*table))) > 0)
+        found.obstacle = "files of " + title_of(*table) + " were removed or replaced";
     }
   });
-  return obstacle;
+  return found;
 }
 
 std::string changed_state(const sql::PlannedJob& before, const sql::PlannedJob& after) {

@@ -21,8 +21,13 @@ struct BackfilledJob {
   const std::vector<std::string>& lost_inputs;  // as in wire::ViewJob
 };
 
-/// Returns why a requested backfill could not lead from one plan of a job to the other, or an empty string.
-std::string obstacle_to_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const BackfilledJob& job);
+struct BackfillProspect {
+  std::string obstacle = {};  // empty if the backfill is possible now
+  bool needs_topic = false;   // it reads Kafka messages again, which may expire before it runs
+};
+
+/// Finds out whether a requested backfill could lead from one plan of a job to the other.
+BackfillProspect prospect_of_backfill(const sql::PlannedJob& before, const sql::PlannedJob& after, const BackfilledJob& job);
 
 /// Returns the name of a state that the second plan cannot take over from the first, or an empty string.
 std::string changed_state(const sql::PlannedJob& before, const sql::PlannedJob& after);

@@ -163,6 +163,38 @@ class Files(PausedTest):
 
 
 @long_only
+class Retention(PausedTest):
+    def setUp(self):
+        super().setUp()
+        self.broker = Broker()
+        self.broker.create("t")
+        options = f"{self.broker.options('t')}, 'format' = 'json', 'scan.startup.mode' = 'earliest-offset'"
+        self.sql(f"""CREATE TABLE t (k INT, x INT) WITH ({options}); CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) FROM t;
+            CREATE MATERIALIZED VIEW shares AS {shares("x")}""")
+        self.broker.send("t", [{"k": 1, "x": 1}])
+        self.await_rows("TABLE shares", [[1, 100]])
+        self.broker.send("t", [{"k": 1, "x": 0}, {"k": 1, "x": 2}])
+        self.await_rows("TABLE counted", [[3]])
+
+    def test_a_whole_topic_allows_any_edit(self):
+        self.sql("ALTER MATERIALIZED VIEW shares AS SELECT x, SUM(10 / NULLIF(x, 0)) AS s FROM t WHERE x > 0 GROUP BY x")
+        self.assertEqual(sorted(self.sql("TABLE shares")), [["1", "10"], ["2", "5"]])
+        self.wait_until(lambda: not self.attempt("TABLE shares")["notices"], "the end of the notices")
+
+    def test_the_messages_that_the_view_has_read_may_expire_while_it_is_suspended(self):
+        self.broker.expire("t", before=1)
+        self.sql(self.correction("shares", shares("NULLIF(x, 0)")))
+        self.assertEqual(self.sql("TABLE shares"), [["1", "150"]])
+
+    def test_the_others_continue_if_unread_messages_have_expired(self):
+        self.broker.expire("t", before=3)
+        self.attempt(self.correction("shares", shares("NULLIF(x, 0)")))
+        self.wait_until(lambda: "cannot continue" in str(self.attempt("SHOW CREATE MATERIALIZED VIEW shares")), "the second suspension")
+        self.broker.send("t", [{"k": 1, "x": 4}])
+        self.await_rows("SELECT * FROM counted, shares", [[4, 1, 100]])
+
+
+@long_only
 class Kafka(PausedTest):
     """The table starts at the end of its topic, so no backfill knows its history."""
 

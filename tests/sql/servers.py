@@ -131,18 +131,24 @@ class Broker(Server):
             while self.kcat("-L", "-t", topic, "-X", "allow.auto.create.topics=true").count(b"leader 1") < 3:
                 assert time.monotonic() < deadline, f"the topic {topic} did not come"
 
+    def request(self, key, version, *parts):
+        """Sends one request of Kafka's protocol, and returns the response after its header. A text is sent with its length."""
+        body = b"".join(struct.pack(">h", len(part)) + part.encode() if isinstance(part, str) else part for part in ("test", *parts))
+        with socket.create_connection(("127.0.0.1", int(self.address.split(":")[1])), SECONDS) as connection:
+            connection.sendall(struct.pack(">ihhi", 8 + len(body), key, version, 1) + body)
+            [size] = struct.unpack(">i", connection.recv(4, socket.MSG_WAITALL))
+            with connection.makefile("rb") as response:
+                return response.read(size)[4:]
+
     def configure(self, topic, setting):
         """Sends the request AlterConfigs, which replaces all settings of the topic."""
+        response = self.request(33, 1, struct.pack(">ib", 1, 2), topic, struct.pack(">i", 1), *setting.split("="), b"\0")
+        assert response[8:10] == b"\0\0", "the broker refuses the setting"
 
-        def text(value):
-            return struct.pack(">h", len(value)) + value.encode()
-
-        name, value = setting.split("=")
-        request = struct.pack(">hhi", 33, 1, 1) + text("test") + struct.pack(">ib", 1, 2) + text(topic)
-        request += struct.pack(">i", 1) + text(name) + text(value) + b"\0"
-        with socket.create_connection(("127.0.0.1", int(self.address.split(":")[1])), SECONDS) as connection:
-            connection.sendall(struct.pack(">i", len(request)) + request)
-            assert connection.recv(18, socket.MSG_WAITALL)[16:] == b"\0\0", "the broker refuses the setting"
+    def expire(self, topic, before, partition=0):
+        """Sends the request DeleteRecords."""
+        response = self.request(21, 1, struct.pack(">i", 1), topic, struct.pack(">iiqi", 1, partition, before, SECONDS * 1000))
+        assert response[-2:] == b"\0\0", "the broker keeps the messages"
 
     def send(self, topic, messages, *words, partition=0):
         """A message is a text, a dict, or a pair of such with its key first; None or an empty text is no key or no value."""

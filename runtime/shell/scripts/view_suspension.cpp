@@ -62,13 +62,14 @@ class SuspensionPlanner {
     }
     const sql::PlannedScript remaining = plan_with(views);
     const sql::PlannedJob& after = remaining.jobs().at(0)->planned;
-    const std::string obstacle = obstacle_to_backfill(after, job_.planned, {options_, failed_.job.lost_inputs});
-    if (obstacle.empty()) return {links_text(views), operators_of_suspended(job_.planned, after.graph, views)};
+    const auto [obstacle, needs_topic] = prospect_of_backfill(after, job_.planned, {options_, failed_.job.lost_inputs});
     try {
-      return plan_pause();
+      if (!obstacle.empty() || needs_topic) return plan_pause();
     } catch (const Failure& failure) {
-      throw Failure("the failed views could not be computed again (" + obstacle + "), nor keep their state: " + failure.what());
+      if (!obstacle.empty())
+        throw Failure("the failed views could not be computed again (" + obstacle + "), nor keep their state: " + failure.what());
     }
+    return {links_text(views), operators_of_suspended(job_.planned, after.graph, views)};
   }
 
  private:
