@@ -234,10 +234,16 @@ class Roles(TokensTest):
             "tokens": {"name": "new", "role": "reader"},
         }
         needs_status = {"POST jobs/{id}/start": "stopped", "POST jobs/{id}/cancel": "running", "DELETE jobs/{id}": "cancelled"}
+
+        def start_preview():
+            with self.open("alice", "POST", "sql/previews", script) as response:
+                places["preview"] = json.load(response).get("id")
+            return places["preview"] is not None
+
         for route, allowed in permissions("routes").items():
             method, path = route.split()
             if "{preview}" in path:
-                places["preview"] = self.api("alice", "POST", "sql/previews", script)["id"]
+                self.wait_until(start_preview, "room for another preview")
             if route in needs_status:
                 self.await_job(job["id"], needs_status[route])
             for user in USERS:
