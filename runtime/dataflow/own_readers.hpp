@@ -29,8 +29,8 @@ struct OperatorNames {
   std::set<std::string> planned;
 };
 
-/// Returns the stored operator that a planned one continues, which usually has the same name. A new own reader continues the shared one. A
-/// new shared reader continues an own reader that the plan no longer has.
+/// Returns the stored operator that a planned one continues. It has the same name, except that a new own reader continues the shared
+/// one, and a new shared reader continues an own reader that the plan no longer has.
 std::string stored_name_of(const std::string& name, const OperatorNames& all);
 
 /// Gives each planned operator the state that stored_name_of() finds for it.

@@ -1,5 +1,6 @@
-// If no backfill could compute a failed view again, it is suspended together with its operators and their state, and its sources are paused
-// at the checkpoint before the failure. It gets its own reader of each table that other views still read (dataflow/own_readers.hpp).
+// A failed view is paused if no backfill could compute it again, or if that backfill would depend on Kafka's retention. It keeps its
+// operators and their state, and its sources stay at the checkpoint before the failure.
+// It gets its own reader of each table that other views still read (dataflow/own_readers.hpp).
 // Once the view is corrected, that reader catches up with the shared one, and is dropped.
 #pragma once
 
