@@ -340,10 +340,19 @@ tables.from_path("sales").select((col("id") % 40).alias("id")).distinct().select
         savepoint = self.savepoint((sales, sales.send(3)))
         inserts = [f"{name} SELECT id, COUNT(*) OVER (ORDER BY ts) FROM sales" for name in ("counts", "twin")]
         counts = self.keyed_sink("counts", "id", "n")
-        for name, status in [(f"public.{self.prefix.upper()}COUNTS", 2), (f"other_{self.prefix}counts", 0)]:
-            self.tables = sales.table() + counts + counts.replace("TABLE counts", "TABLE twin").replace(f"{self.prefix}counts", name)
-            said = self.take_over(statement_set(*inserts), savepoint, "--dry-run", status=status)
-            self.assertIn("is written by one statement" if status else "receives the difference", said)
+        table = f"{self.prefix}counts"
+        for old, new, message, status in [
+            (table, table, "is written by one statement", 2),
+            (table, f"public.{table.upper()}", "pass --accept same-names", 2),
+            ("127.0.0.1", "localhost", "pass --accept same-names", 2),
+            (table, f"other_{table}", "receives the difference", 0),
+        ]:
+            with self.subTest(new):
+                self.tables = sales.table() + counts + counts.replace("TABLE counts", "TABLE twin").replace(old, new)
+                words = (statement_set(*inserts), savepoint, "--dry-run")
+                self.assertIn(message, self.take_over(*words, status=status))
+                if "--accept" in message:
+                    self.assertIn("accepted: sink 'counts' and sink 'twin'", self.take_over(*words, "--accept", "same-names"))
 
     def test_a_difference_is_refused_if_the_database_may_convert_the_key(self):
         sales = self.topic()

@@ -23,6 +23,7 @@
 #include <weir/shell/resource_use.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/sql/job_relations.hpp>
+#include <weir/sql/table_dataset.hpp>
 
 namespace weir::shell {
 namespace {
@@ -34,12 +35,11 @@ constexpr Duration kIdlenessMargin{1'000};
 constexpr Duration kRowsInFlight{1'000};  // a row that takes longer from a halted source to its sink counts as recent
 
 /// Statements that write to the same place are compared together, whatever their other hints say.
-std::vector<std::string> destination_of(const sql::Sink& statement) {
-  std::vector<std::string> destination{statement.name()};
-  for (const char* key : {"topic", "path", "url", "table-name", "table-path", "catalog-database", "catalog-table", "branch"}) {
-    const rows::TableOptions::Values& options = statement.table().table.connected.spec().options.all();
-    destination.push_back(options.contains(key) ? options.at(key) : "");
-  }
+sql::TableLocators destination_of(const sql::Sink& statement) {
+  const rows::TableOptions& options = statement.table().table.connected.spec().options;
+  sql::TableLocators destination = sql::locators_of(options);
+  destination[""] = statement.name();  // first, since it orders the report
+  destination["branch"] = options.text("branch").value_or("");
   return destination;
 }
 
@@ -246,8 +246,8 @@ class ScriptVerification {
   const Options options_{request_.options};
   ReplayedSources sources_;
   sql::PlannedScript planned_;
-  std::map<std::vector<std::string>, std::vector<const sql::Sink*>> statements_;  // by destination
-  std::vector<bool> halts_;                                                       // for each job, whether it must be stopped
+  std::map<sql::TableLocators, std::vector<const sql::Sink*>> statements_;  // by destination
+  std::vector<bool> halts_;                                                 // for each job, whether it must be stopped
   std::list<ComparedSink> sinks_;
   std::uint64_t peak_memory_bytes_ = 0;
   std::vector<std::unique_ptr<EmbeddedJob>> trials_;  // last, since their tasks use the members above

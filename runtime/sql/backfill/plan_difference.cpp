@@ -29,18 +29,6 @@ bool is_append_log(const Sink& sink, const Sink* old) {
   return !sink.table().is_view && ((appends && !is_keyed_sink(sink)) || sink.table().writing.takes_any);
 }
 
-std::optional<std::string> written_dataset(const Sink& sink) {
-  CatalogEntry with_hints;
-  std::string query;  // which dataset_of() omits
-  for (const auto& [key, value] : sink.table().table.connected.spec().options.all()) {
-    const std::string address = without_url_credentials(key, value);
-    with_hints.table.options.push_back({{key, {}}, {address, {}}});
-    if (const std::size_t at = address.find('?'); key == "url" && at != std::string::npos) query = address.substr(at);
-  }
-  const std::optional<std::string> dataset = dataset_of(with_hints);
-  return dataset ? std::optional(*dataset + query) : std::nullopt;
-}
-
 }  // namespace
 
 bool reads_any_of(const Relation& relation, const RelationSet& set) {
@@ -55,7 +43,8 @@ bool writes_same_table(const Sink& a, const Sink& b) {
   if (a.table().is_view || b.table().is_view) return a.table().is_view == b.table().is_view && a.name() == b.name();
   const std::string& connector = a.table().table.connected.connector();
   if (a.name() != b.name()) return connector != "print" && has_same_options(a, b);
-  return connector == b.table().table.connected.connector() && written_dataset(a) == written_dataset(b);
+  return connector == b.table().table.connected.connector() &&
+         locators_of(a.table().table.connected.spec().options) == locators_of(b.table().table.connected.spec().options);
 }
 
 const Relation* old_leaf_of(const Relation& leaf, const ScriptVersion& version, const ScriptVersion& old) {

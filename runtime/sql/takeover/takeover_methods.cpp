@@ -10,6 +10,7 @@
 #include <weir/sql/join.hpp>
 #include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/repeatability.hpp>
+#include <weir/sql/table_dataset.hpp>
 #include <weir/sql/temporal_relation.hpp>
 #include <weir/sql/union_all.hpp>
 
@@ -137,20 +138,26 @@ std::optional<std::uint32_t> window_column_of(const Relation& rows) {
   return std::nullopt;
 }
 
-/// Errs towards true: a table of a database can be named in any case, with or without quotes, and with or without its schema.
-bool may_write_same_table(const Sink& a, const Sink& b) {
-  const auto option = [](const Sink& sink, const char* key) { return sink.table().table.connected.spec().options.text(key).value_or(""); };
-  const auto place_of = [&](const Sink& sink) {
-    const std::string url = option(sink, "url");
-    const std::string place = url.substr(0, url.find('?')) + option(sink, "topic") + option(sink, "path") + option(sink, "catalog-table");
-    return place.empty() ? sink.name() : place;
-  };
-  const auto name_of = [&](const Sink& sink) {
-    std::string name = "." + ascii::lowercase(option(sink, "table-name"));
+/// Returns the name of the table without its schema or directory, in lowercase and without quotes.
+std::string unqualified_name_of(const rows::ConnectedTable& table) {
+  const TableLocators locators = locators_of(table.spec().options);
+  for (const std::string key : {"table-name", "catalog-table", "path", "table-path"}) {
+    if (!locators.contains(key)) continue;
+    std::string name = ascii::lowercase(locators.at(key));
     std::erase_if(name, [](char c) { return c == '"' || c == '`'; });
-    return name;
-  };
-  return place_of(a) == place_of(b) && (name_of(a).ends_with(name_of(b)) || name_of(b).ends_with(name_of(a)));
+    name.erase(name.find_last_not_of('/') + 1);
+    return name.substr(name.find_last_of("./") + 1);
+  }
+  return ascii::lowercase(table.spec().name);
+}
+
+/// A pattern counts as the name of every topic.
+bool have_same_table_name(const rows::ConnectedTable& a, const rows::ConnectedTable& b) {
+  if (!is_topic_connector(a.connector()) || !is_topic_connector(b.connector()))
+    return a.connector() == b.connector() && unqualified_name_of(a) == unqualified_name_of(b);
+  const std::vector<std::string> ours = a.spec().options.list("topic");
+  const std::vector<std::string> theirs = b.spec().options.list("topic");
+  return ours.empty() || theirs.empty() || std::ranges::find_first_of(ours, theirs) != ours.end();
 }
 
 class SinkAnalyzer {
@@ -162,7 +169,7 @@ class SinkAnalyzer {
     if (sink_.table().is_view) throw Failure(title_ + " is no part of Flink's job; add it with weir upgrade after the takeover");
     walk();
     found_.is_timed = timed_ != nullptr;
-    const auto can_correct = [&] { return is_keyed_sink(sink_) && is_only_writer(sink_, job_) && is_readable(sink_); };
+    const auto can_correct = [&] { return is_keyed_sink(sink_) && is_readable(sink_) && is_only_writer(sink_, job_, consents_); };
     const auto closes_windows = [](const Relation& relation) { return closing_windows_of(relation).has_value(); };
     const bool appends = sink_.input().properties().append_only();
     if (captured_ != nullptr) {
@@ -243,8 +250,19 @@ bool is_window_aggregate(const Relation& relation) {
   return groups != nullptr && groups->spec().windowing && groups->spec().windowing->shape.time == TimeKind::Event;
 }
 
-bool is_only_writer(const Sink& sink, const ScriptVersion& job) {
-  return std::ranges::count_if(job.sinks(), [&](const Sink* other) { return may_write_same_table(sink, *other); }) == 1;
+bool is_only_writer(const Sink& sink, const ScriptVersion& job, TakeoverConsents& consents) {
+  const rows::ConnectedTable& table = sink.table().table.connected;
+  std::vector<const Sink*> others = job.sinks();
+  std::erase_if(others, [&](const Sink* other) { return other == &sink || !have_same_table_name(table, other->table().table.connected); });
+  for (const Sink* other : others) {
+    if (locators_of(table.spec().options) == locators_of(other->table().table.connected.spec().options)) return false;
+  }
+  for (const Sink* other : others) {
+    consents.require(TakeoverRisk::SameNames,
+                     title_of(sink) + " and " + title_of(*other) + " may write one table, and each would take the other's rows for its own",
+                     "if they do, give both the same address and table name; if they do not");
+  }
+  return true;
 }
 
 SinkAnalysis analyze_sink(const Sink& sink, const ScriptVersion& job, const std::function<bool(const Sink&)>& is_readable,

@@ -25,8 +25,9 @@ struct SinkAnalysis {
 bool is_captured(const Scan& scan);
 /// True for an aggregation over windows of event time.
 bool is_window_aggregate(const Relation& relation);
-/// True if no other statement of the job writes the sink's table.
-bool is_only_writer(const Sink& sink, const ScriptVersion& job);
+/// True if no other statement of the job writes the sink's table. A table of the same name at another address needs a consent, because
+/// host names, proxies and search paths can make it the same one.
+bool is_only_writer(const Sink& sink, const ScriptVersion& job, TakeoverConsents& consents);
 
 /// `is_readable` says whether the sink's table can be read. Throws Failure with the reason if no method is exact.
 SinkAnalysis analyze_sink(const Sink& sink, const ScriptVersion& job, const std::function<bool(const Sink&)>& is_readable,

@@ -152,7 +152,7 @@ class TakeoverPlanner {
     }
     const std::string unknown = "the savepoint does not tell which windows Flink has written to " + title_of(sink) + ", and ";
     if (!analysis.column) throw Failure(unknown + "that has no column with the plain window_end; write to a new table without --take-over");
-    if (!is_only_writer(sink, job_) || !can_read(sink))
+    if (!can_read(sink) || !is_only_writer(sink, job_, consents_))
       throw Failure(unknown + "that cannot be read, or is written by several statements; write to a new table without --take-over");
     taken.column = sink.table().fields[*analysis.column].name;
     const std::optional<std::int64_t> last = greatest_in_target(sink, *analysis.column, servers_.connectors);
