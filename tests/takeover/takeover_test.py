@@ -354,9 +354,23 @@ tables.from_path("sales").select((col("id") % 40).alias("id")).distinct().select
                 if "--accept" in message:
                     self.assertIn("accepted: sink 'counts' and sink 'twin'", self.take_over(*words, "--accept", "same-names"))
 
-    def test_a_difference_is_refused_if_the_database_may_convert_the_key(self):
+    def check_key_forms(self, server, cases):
         sales = self.topic()
         savepoint = self.savepoint((sales, sales.send(3)))
+        for number, (stored, declared, key, is_refused) in enumerate(cases):
+            with self.subTest(stored):
+                table = f"{self.prefix}last{number}"
+                server.run(f"CREATE TABLE {table} (k {stored} PRIMARY KEY, id int)")
+                self.tables = sales.table()
+                self.tables += f"CREATE TABLE kept (k {declared} PRIMARY KEY NOT ENFORCED, id INT) WITH ({server.options(table)});"
+                ranked = f"SELECT {key} AS k, id, ROW_NUMBER() OVER (PARTITION BY shop ORDER BY id DESC) AS n FROM sales"
+                words = (f"INSERT INTO kept SELECT k, id FROM ({ranked}) WHERE n <= 2", savepoint, "--dry-run")
+                if is_refused:
+                    self.assertIn("may pad, round or reformat the key 'k'", self.take_over(*words, status=2))
+                    words += ("--accept", "key-forms")
+                self.assertIn("receives the difference", self.take_over(*words))
+
+    def test_a_difference_is_refused_if_the_database_may_convert_the_key(self):
         cases = [
             ("char(8)", "STRING", "CAST(shop AS STRING)", True),
             ("uuid", "STRING", "CAST(shop AS STRING)", True),
@@ -367,18 +381,24 @@ tables.from_path("sales").select((col("id") % 40).alias("id")).distinct().select
             ("numeric(12, 4)", "DECIMAL(10, 2)", "shop", False),
             ("timestamp", "TIMESTAMP(3)", "CAST(ts AS TIMESTAMP(3))", False),
         ]
-        for number, (stored, declared, key, is_refused) in enumerate(cases):
-            with self.subTest(stored):
-                table = f"{self.prefix}last{number}"
-                database().run(f"CREATE TABLE {table} (k {stored} PRIMARY KEY, id int)")
-                self.tables = sales.table()
-                self.tables += f"CREATE TABLE kept (k {declared} PRIMARY KEY NOT ENFORCED, id INT) WITH ({database().options(table)});"
-                ranked = f"SELECT {key} AS k, id, ROW_NUMBER() OVER (PARTITION BY shop ORDER BY id DESC) AS n FROM sales"
-                words = (f"INSERT INTO kept SELECT k, id FROM ({ranked}) WHERE n <= 2", savepoint, "--dry-run")
-                if is_refused:
-                    self.assertIn("may pad, round or reformat the key 'k'", self.take_over(*words, status=2))
-                    words += ("--accept", "key-forms")
-                self.assertIn("receives the difference", self.take_over(*words))
+        self.check_key_forms(database(), cases)
+
+    @long_only
+    def test_a_difference_is_refused_if_mysql_may_convert_the_key(self):
+        text, time = "CAST(shop AS STRING)", "CAST(ts AS TIMESTAMP(3))"
+        cases = [
+            ("char(8)", "STRING", text, True),
+            ("enum('a', 'b')", "STRING", text, True),
+            ("binary(8)", "BYTES", f"CAST({text} AS BYTES)", True),
+            ("decimal(10, 1)", "DECIMAL(10, 2)", "shop", True),
+            ("datetime", "TIMESTAMP(3)", time, True),
+            ("date", "TIMESTAMP(3)", time, True),
+            ("varchar(8)", "STRING", text, False),
+            ("varbinary(8)", "BYTES", f"CAST({text} AS BYTES)", False),
+            ("decimal(12, 4)", "DECIMAL(10, 2)", "shop", False),
+            ("datetime(3)", "TIMESTAMP(3)", time, False),
+        ]
+        self.check_key_forms(MySql(), cases)
 
 
 class FromDatabase(TakeoverTest):

@@ -45,7 +45,8 @@ class MySqlCatalogReader final : public CatalogReader {
     if (name.find_first_of(".`( ") != std::string::npos) table.options["table-name"] = mysql::quote_name(name);
     try {
       for (const mysql::ColumnMetadata& column : mysql::describe_columns(server_, {database, name})) {
-        const bool converts_text = !column.is_string() || column.type == "char";
+        const bool keeps_bytes = column.type == "varbinary" || column.type.ends_with("blob");
+        const bool converts_text = column.type == "char" || !(column.is_string() || keeps_bytes);
         table.columns.push_back({.name = column.name, .type = type_of(column), .converts_text = converts_text});
       }
       for (const mysql::UniqueIndex& index : mysql::unique_indexes(server_, {database, name})) {

@@ -61,6 +61,7 @@ ColumnStorage storage_in_database(const rows::DataType& declared, const std::str
 
 bool may_be_converted(const rows::DataType& declared, const rows::CatalogTable::Column& stored, const std::string& system) {
   if (declared.is_text()) return stored.converts_text;
+  if (declared.id == rows::TypeId::Bytes) return system != "postgresql" && stored.converts_text;  // BINARY(n) pads with zeros
   const ColumnStorage storage = storage_in_database(declared, stored.type, system);
   if (storage.absolute_error > 0 || storage.relative_error > 0) return true;
   if (declared.is_timestamp()) return storage.digits < declared.precision || !stored.type.starts_with("TIMESTAMP");
