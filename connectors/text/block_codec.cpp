@@ -62,11 +62,8 @@ std::string snappy_block(std::string_view bytes) {
 std::string expand_snappy_block(std::string_view block) {
   constexpr std::size_t kChecksumBytes = 4;
   require_valid_block(block.size() > kChecksumBytes);
-  const std::string_view body = block.substr(0, block.size() - kChecksumBytes);
-  std::size_t size = 0;
-  require_valid_block(snappy::GetUncompressedLength(body.data(), body.size(), &size) && size <= kMostExpandedBlockBytes);
-  std::string bytes;
-  require_valid_block(snappy::Uncompress(body.data(), body.size(), &bytes) && block.ends_with(block_checksum(bytes)));
+  std::string bytes = decompress_raw_snappy(block.substr(0, block.size() - kChecksumBytes));
+  require_valid_block(block.ends_with(block_checksum(bytes)));
   return bytes;
 }
 
@@ -94,6 +91,14 @@ std::string decompress_block(BlockCodec codec, std::string_view block) {
     case BlockCodec::Zstandard: return expand_zstd_block(block);
     default: return std::string(block);
   }
+}
+
+std::string decompress_raw_snappy(std::string_view block) {
+  std::size_t size = 0;
+  require_valid_block(snappy::GetUncompressedLength(block.data(), block.size(), &size) && size <= kMostExpandedBlockBytes);
+  std::string bytes;
+  require_valid_block(snappy::Uncompress(block.data(), block.size(), &bytes));
+  return bytes;
 }
 
 }  // namespace weir

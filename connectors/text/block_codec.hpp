@@ -19,5 +19,7 @@ std::optional<BlockCodec> block_codec_named(std::string_view name);
 std::string compress_block(BlockCodec codec, std::string_view bytes);
 /// Throws Failure if the block is corrupt, or expands to more than 64 MiB.
 std::string decompress_block(BlockCodec codec, std::string_view block);
+/// The same for raw Snappy without a checksum.
+std::string decompress_raw_snappy(std::string_view block);
 
 }  // namespace weir

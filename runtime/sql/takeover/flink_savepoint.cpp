@@ -7,6 +7,7 @@
 
 #include <weir/base/check.hpp>
 #include <weir/base/result.hpp>
+#include <weir/connectors/block_codec.hpp>
 #include <weir/state/big_endian.hpp>
 
 namespace weir::sql {
@@ -73,23 +74,7 @@ std::string first_snappy_chunk(JavaInput in) {
   const bool is_compressed = in.number<std::uint8_t>() == 0;
   JavaInput chunk{in.take(in.little_endian(3))};
   chunk.take(4);  // its checksum
-  if (!is_compressed) return std::string(chunk.rest);
-  while (chunk.number<std::uint8_t>() >= 0x80) {  // the size of the result
-  }
-  std::string out;
-  while (!chunk.rest.empty()) {
-    const std::size_t tag = chunk.number<std::uint8_t>();
-    const std::size_t kind = tag % 4;
-    const std::size_t upper = tag / 4;
-    if (kind == 0) {
-      out += chunk.take((upper < 60 ? upper : chunk.little_endian(upper - 59)) + 1);
-      continue;
-    }
-    const std::size_t distance = kind == 1 ? (upper / 8 * 256) + chunk.little_endian(1) : chunk.little_endian(kind == 2 ? 2 : 4);
-    if (distance == 0 || distance > out.size()) throw Failure("its compressed state is damaged");
-    for (std::size_t left = kind == 1 ? (upper % 8) + 4 : upper + 1; left > 0; --left) out += out[out.size() - distance];
-  }
-  return out;
+  return is_compressed ? decompress_raw_snappy(chunk.rest) : std::string(chunk.rest);
 }
 
 /// split := size:4 version:4 size:4 topic partition:4 offset:8 end:8. The splits of other connectors have another length.

@@ -83,11 +83,12 @@ LogOffsets TakenTopics::where_flink_began() const {
 }
 
 std::ranges::minmax_result<EventTime> TakenTopics::watermarks_at_ends() const {
+  if (watermarks_) return *watermarks_;
   rows::TakenLog ranges{.ends = ends_};
   for (const auto& [partition, end] : ends_) ranges.starts[partition] = std::max(log_.first.at(partition), end - kSampledMessages);
-  const std::map<std::string, TimeSample> samples = sample_times(scan_, std::move(ranges), connectors_);
-  if (samples.empty()) return {EventTime::min(), EventTime::min()};
-  return std::ranges::minmax(mapped(map_values(samples), &TimeSample::watermark));
+  std::vector<EventTime> times = mapped(map_values(sample_times(scan_, std::move(ranges), connectors_)), &TimeSample::watermark);
+  if (times.empty()) times.push_back(EventTime::min());
+  return watermarks_.emplace(std::ranges::minmax(times));
 }
 
 std::set<std::string> TakenTopics::has_only_older_rows(const LogOffsets& offsets, EventTime since) const {

@@ -38,6 +38,7 @@ class TakenTopics {
   const std::string title_;
   const rows::LogPositions log_;
   LogOffsets ends_;
+  mutable std::optional<std::ranges::minmax_result<EventTime>> watermarks_;  // sampled at the first use
 };
 
 }  // namespace weir::sql
