@@ -16,15 +16,19 @@ def operator(name, items):
     return bytes(16) + struct.pack(">iibii", 1, 128, 0, 1, 0) + task
 
 
+def versioned(version, body):
+    return struct.pack(">iii", len(body) + 8, version, len(body)) + body
+
+
 def split(topic, partition, offset):
-    body = text(topic) + struct.pack(">iqq", partition, offset, -(2**63))
-    return struct.pack(">iii", len(body) + 8, 0, len(body)) + body
+    return versioned(0, text(topic) + struct.pack(">iqq", partition, offset, -(2**63)))
 
 
-def write_savepoint(folder, sources=(), watermarks=(), action="SUSPEND"):
+def write_savepoint(folder, sources=(), watermarks=(), action="SUSPEND", prefixes=()):
     """A source is a topic with the offsets of its partitions. A watermark is that of a window aggregate, in milliseconds."""
     operators = [operator("SourceReaderState", [split(topic, *place) for place in enumerate(offsets)]) for topic, offsets in sources]
     operators += [operator("watermark", [struct.pack(">q", watermark)]) for watermark in watermarks]
+    operators += [operator("writer_raw_states", [versioned(1, text(prefix))]) for prefix in prefixes]
     folder.mkdir(exist_ok=True)
     (folder / "_metadata").write_bytes(struct.pack(">Iiqii", 0x4960672D, 4, 1, 0, len(operators)) + b"".join(operators) + text(action))
     return str(folder)

@@ -452,20 +452,46 @@ class DryRuns(TakeoverTest):
 
         def run(name, query, status=0, edit=bytes):
             (self.folder / "real/_metadata").write_bytes(edit((Path(__file__).with_name("savepoints") / name).read_bytes()))
-            return self.dry_run(query, "real", status=status)
+            return self.dry_run(query, "real", "--accept", "other-job", status=status)
 
         windows = f"SELECT shop, COUNT(*) {TUMBLING}"
         said = run("flink-2.3-stopped", windows)
         self.assertIn("ev/0 at 1460, ev/1 at 1460, ev/2 at 1440", said)
         self.assertIn("after Flink's watermark, 2023-11-14T22:20:24.900Z", said)
-        self.assertIn("ev/0 at 500, ev/1 at 500, ev/2 at 480", run("flink-1.20-stopped", windows))
-        self.assertIn("ev/0 at 640, ev/1 at 640, ev/2 at 620", run("flink-1.20-drained-compressed", "SELECT id, shop FROM sales"))
+        self.assertIn("its transactional ID prefix 'pg2.31'", said)
+        self.assertNotIn("keyed state", said)
+        said = run("flink-1.20-stopped", windows)
+        self.assertIn("ev/0 at 500, ev/1 at 500, ev/2 at 480", said)
+        self.assertIn("its transactional ID prefix 'pg1.201'", said)
+        said = run("flink-1.20-drained-compressed", "SELECT id, shop FROM sales")
+        self.assertIn("ev/0 at 640, ev/1 at 640, ev/2 at 620", said)
+        self.assertIn("only the savepoint has keyed state", said)
+        self.assertNotIn("prefix", said)
         self.assertIn("was stopped with --drain", run("flink-1.20-drained-compressed", windows, 2))
         self.assertIn("it is truncated or damaged", run("flink-2.3-stopped", windows, 2, lambda data: data[:9000]))
         for _ in range(300 if IN_LONG_SET else 0):
             name, place = self.chance.choice(["flink-2.3-stopped", "flink-1.20-drained-compressed"]), self.chance.random()
             damaged = lambda data: data[: int(place * len(data))] + self.chance.randbytes(1) + data[int(place * len(data)) + 1 :]  # noqa: B023, E731
             self.assertRegex(run(name, "SELECT id, shop FROM sales", None, damaged), "^(sink 'out' continues|weir: )")
+
+    def test_the_savepoint_of_another_job_is_refused_or_doubted(self):
+        sales, others = self.topic(), self.topic("others")
+        source, own = (sales, sales.send(6)), [self.prefix + "copies"]
+        self.tables = sales.table() + self.sink("copies", "id INT")
+
+        def run(*sources, query="id", words=(), status=0, **saved):
+            savepoint = self.savepoint(source, *sources, **saved)
+            return self.take_over(f"INSERT INTO copies SELECT {query} FROM sales", savepoint, "--dry-run", *words, status=status)
+
+        said = run(prefixes=own)
+        self.assertNotIn("whose offsets would skip", said)
+        self.assertIn("warning: the consumer group of table 'sales' has no offsets", said)
+        self.assertIn("not checked: that the savepoint's job has the same queries", said)
+        self.assertIn(f"does not read its topic '{others.name}'", run((others, [0]), prefixes=own, status=2))
+        self.assertIn("prefix 'billing'; if you have only edited the script, pass --accept other-job", run(prefixes=["billing"], status=2))
+        self.assertIn("lacks the transactional ID prefix of sink 'copies'", run(prefixes=["billing"], words=["--accept", "other-job"]))
+        self.assertIn("only the savepoint has windows", run(prefixes=own, watermarks=[EPOCH]))
+        self.assertIn("only the script has keyed state", run(prefixes=own, query="DISTINCT id"))
 
     @long_only
     def test_python_steps_that_may_have_timers_are_refused(self):

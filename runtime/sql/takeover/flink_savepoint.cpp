@@ -18,6 +18,8 @@ constexpr std::int32_t kOldestMetadata = 3;
 constexpr std::int32_t kNewestMetadata = 6;
 constexpr std::string_view kSplitList = "SourceReaderState";
 constexpr std::string_view kWatermarkList = "watermark";
+constexpr std::string_view kWriterList = "writer_raw_states";
+constexpr std::string_view kDefaultTransactionPrefix = "kafka-sink";
 
 /// The first byte of a handle.
 enum class FlinkHandle : std::uint8_t {
@@ -87,6 +89,20 @@ void add_kafka_split(JavaInput item, LogOffsets& offsets) {
   std::string name(item.text());
   name.append("/").append(std::to_string(item.number<std::int32_t>()));
   offsets[name] = item.number<std::int64_t>();
+}
+
+/// writer := size:4 version:4 size:4 prefix, and in version 2 at least four numbers more. The writers of other connectors do not fit.
+void add_transaction_prefix(JavaInput item, std::set<std::string>& prefixes) {
+  constexpr std::size_t kHeaderBytes = 4 + 4 + 2;
+  constexpr std::size_t kNumberBytes = 4 + 4 + 4 + 4;
+  const std::size_t size = item.count();
+  if (size < kHeaderBytes) return;
+  const std::size_t version = item.count();
+  if (item.count() != size - 8) return;
+  const std::size_t length = item.number<std::uint16_t>();
+  const bool fits = version == 1 ? size == kHeaderBytes + length : version == 2 && size >= kHeaderBytes + length + kNumberBytes;
+  if (!fits || length == 0 || length > item.rest.size()) return;
+  if (const std::string_view prefix = item.take(length); prefix != kDefaultTransactionPrefix) prefixes.emplace(prefix);
 }
 
 class MetadataReader {
@@ -160,7 +176,8 @@ class MetadataReader {
       in_.take(1);
       for (std::size_t left = in_.count(); left > 0; --left) items.emplace_back(name, in_.number<std::uint64_t>());
     }
-    std::erase_if(items, [](const auto& item) { return item.first != kSplitList && item.first != kWatermarkList; });
+    std::erase_if(items,
+                  [](const auto& item) { return item.first != kSplitList && item.first != kWatermarkList && item.first != kWriterList; });
     const Stream stream = read_stream();
     if (items.empty()) return;
     const std::string bytes = stream.file.empty() ? std::string(stream.bytes) : savepoint_file(directory_ / stream.file);
@@ -172,6 +189,7 @@ class MetadataReader {
       const std::string chunk = is_compressed ? first_snappy_chunk(item) : "";
       if (is_compressed) item.rest = chunk;
       if (list == kSplitList) add_kafka_split(item, offsets_);
+      else if (list == kWriterList) add_transaction_prefix(item, found_.transaction_prefixes);
       else watermarks_.push_back({item.number<std::int64_t>()});
     }
   }
@@ -179,6 +197,7 @@ class MetadataReader {
   void skip_keyed_state() {
     const FlinkHandle handle = in_.handle();
     if (handle == FlinkHandle::None) return;
+    found_.has_keyed_state = true;
     if (handle == FlinkHandle::Incremental) {
       in_.take(8);
       in_.text();

@@ -6,10 +6,13 @@
 //   lists     := 0:4 | 1:4 4:1 n:4 (name mode:1 n:4 offset:8*)* stream                  the offsets of each list's items in the stream
 //   stream    := 0:1 | 1:1 name n:4 bytes | 2:1 size:8 url | 6:1 file size:8
 //
-// Keyed state is skipped. Of the lists, SourceReaderState has the splits of sources, and `watermark` that of a window aggregate.
+// Keyed state is skipped. Of the lists, SourceReaderState has the splits of sources, `watermark` that of a window aggregate, and
+// writer_raw_states the prefix of a Kafka sink's transactional IDs.
 #pragma once
 
 #include <filesystem>
+#include <set>
+#include <string>
 #include <vector>
 
 #include <weir/base/time.hpp>
@@ -31,6 +34,8 @@ struct FlinkSavepoint {
   Ending ending = Ending::Unknown;
   std::vector<LogOffsets> kafka_sources = {};           // the next offsets, for each source
   std::vector<std::vector<EventTime>> watermarks = {};  // of the tasks, for each aggregate over a window table function
+  std::set<std::string> transaction_prefixes = {};      // of the Kafka sinks that have set one
+  bool has_keyed_state = false;
 };
 
 /// `path` is the savepoint's directory or its _metadata. Throws Failure.

@@ -72,6 +72,14 @@ std::int64_t TakenTopics::end_of(const std::string& partition, std::int64_t save
                 ", and has not saved where it began; resume it until it has read a message there");
 }
 
+std::optional<std::int64_t> TakenTopics::uncommitted_messages() const {
+  if (log_.committed.empty()) return std::nullopt;
+  std::int64_t count = 0;
+  for (const auto& [partition, end] : ends_)
+    count += std::max<std::int64_t>(0, end - (log_.committed.contains(partition) ? log_.committed : log_.first).at(partition));
+  return count;
+}
+
 LogOffsets TakenTopics::where_flink_began() const {
   const rows::ConnectedTable& table = scan_.table().table.connected;
   const auto starts_at = [&](const char* mode) { return table.connector() == "kafka" && table.spec().options.is(kStartupMode, mode); };

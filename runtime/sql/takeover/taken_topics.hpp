@@ -18,6 +18,8 @@ class TakenTopics {
 
   /// The first offsets that Flink has not read.
   const LogOffsets& ends() const { return ends_; }
+  /// Returns the number of messages by which the consumer group is behind these offsets, or nothing if it has committed no offset.
+  std::optional<std::int64_t> uncommitted_messages() const;
   /// Returns the watermarks of the slowest and the fastest partition at these offsets, or EventTime::min() if they are not known.
   std::ranges::minmax_result<EventTime> watermarks_at_ends() const;
   /// Returns offsets that precede all rows which Flink has read, and whose event time is `since` or later. For EventTime::min(), these are

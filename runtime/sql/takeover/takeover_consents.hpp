@@ -13,7 +13,7 @@ namespace weir::sql {
 
 class TakeoverConsents {
  public:
-  enum class Risk : std::uint8_t { History, Recomputation, Duplicates, UnfinishedFiles, KeyForms, SameNames };
+  enum class Risk : std::uint8_t { History, Recomputation, Duplicates, UnfinishedFiles, KeyForms, SameNames, OtherJob };
 
   /// Throws Failure for an unknown name.
   explicit TakeoverConsents(std::vector<std::string> accepted) : accepted_(std::move(accepted)) {
@@ -34,8 +34,8 @@ class TakeoverConsents {
   const std::vector<std::string>& facts() const { return facts_; }
 
  private:
-  static constexpr std::array<const char*, 6> kNames = {"history",          "recomputation", "duplicates",
-                                                        "unfinished-files", "key-forms",     "same-names"};
+  static constexpr std::array<const char*, 7> kNames = {"history",   "recomputation", "duplicates", "unfinished-files",
+                                                        "key-forms", "same-names",    "other-job"};
   static std::string name_of(Risk risk) { return kNames.at(static_cast<std::size_t>(risk)); }
 
   std::vector<std::string> accepted_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/sql/group_by.hpp>
+#include <weir/sql/savepoint_match.hpp>
 #include <weir/sql/taken_topics.hpp>
 #include <weir/tables/stored_rows.hpp>
 
@@ -12,6 +13,11 @@ namespace {
 constexpr Duration kGreatestZoneOffset = std::chrono::hours(15);
 
 const rows::TableSpec& spec_of_scan(const Scan& scan) { return scan.table().table.connected.spec(); }
+
+bool commits_offsets(const Scan& scan) {
+  const rows::TableOptions& options = spec_of_scan(scan).options;
+  return !options.text("properties.group.id").value_or("").empty() && options.enabled("properties.commit.offsets.on.checkpoint");
+}
 
 /// Flink closes the files of a bulk format, such as its CSV, at every checkpoint, and keeps the others open in its savepoint.
 bool leaves_files_open(const Sink& sink) {
@@ -60,6 +66,7 @@ class TakeoverPlanner {
     for (const SinkAnalysis& sink : sinks) add_sink(sink);
     for (const auto& [name, table] : topics_) add_offsets(name, table);
     for (const auto& [name, scan] : captured_) add_snapshot(*scan);
+    check_origin();
     for (const std::string& fact : consents_.facts()) plan_.report.push_back("accepted: " + fact);
     return std::move(plan_);
   }
@@ -85,6 +92,26 @@ class TakeoverPlanner {
           "the Flink job was stopped with --drain, which has published its open windows with partial results, so they cannot be "
           "continued; submit the job without --take-over");
     }
+  }
+
+  void warn(const std::string& text) { plan_.report.push_back("warning: " + text); }
+
+  void check_origin() {
+    LogOffsets partitions;
+    for (const auto& [name, table] : topics_) {
+      partitions.insert(table.offsets.ends().begin(), table.offsets.ends().end());
+      const std::string group = "the consumer group of " + title_of(*table.scan);
+      const std::optional<std::int64_t> behind = table.offsets.uncommitted_messages();
+      if (!behind && commits_offsets(*table.scan)) warn(group + " has no offsets, so the savepoint may be that of another job");
+      if (behind.value_or(0) == 0) continue;
+      warn(group + " is " + std::to_string(*behind) + " messages behind the savepoint; if Flink reads fewer between two checkpoints, " +
+           "the savepoint may be that of another job, and their results would be skipped");
+    }
+    for (const std::string& warning : match_savepoint(savepoint_, job_, partitions, consents_)) warn(warning);
+    if (topics_.empty()) return;
+    plan_.report.emplace_back(
+        "not checked: that the savepoint's job has the same queries and writes the same tables; 'weir verify --savepoint' compares the "
+        "results");
   }
 
   bool can_read(const Sink& sink) const try {

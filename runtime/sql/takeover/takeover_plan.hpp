@@ -8,7 +8,7 @@ namespace weir::sql {
 
 struct TakeoverPlan {
   TakeoverRecord record;
-  std::vector<std::string> report = {};  // a line for each sink, table and accepted risk
+  std::vector<std::string> report = {};  // a line for each sink, table, warning and accepted risk
 };
 
 struct TakeoverServers {
