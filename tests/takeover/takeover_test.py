@@ -474,6 +474,16 @@ class DryRuns(TakeoverTest):
             damaged = lambda data: data[: int(place * len(data))] + self.chance.randbytes(1) + data[int(place * len(data)) + 1 :]  # noqa: B023, E731
             self.assertRegex(run(name, "SELECT id, shop FROM sales", None, damaged), "^(sink 'out' continues|weir: )")
 
+    def test_a_sink_is_named_if_a_second_takeover_cannot_be_detected(self):
+        sales = self.topic()
+        savepoint = self.savepoint((sales, sales.send(3)))
+        group = f"'properties.group.id' = '{sales.name}'"
+        never = f"{group}, 'properties.commit.offsets.on.checkpoint' = 'false'"
+        for options, warns in [(group, False), (never, True), ("'properties.client.id' = 'a'", True)]:
+            self.tables = sales.table().replace(group, options)
+            said = self.dry_run("SELECT id, shop FROM sales", savepoint)
+            self.assertEqual("warning: sink 'out' receives rows twice if" in said, warns, said)
+
     def test_the_savepoint_of_another_job_is_refused_or_doubted(self):
         sales, others = self.topic(), self.topic("others")
         source, own = (sales, sales.send(6)), [self.prefix + "copies"]

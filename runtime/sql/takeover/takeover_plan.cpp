@@ -223,6 +223,11 @@ class TakeoverPlanner {
                         "copy them to part-*; then");
     }
     plan_.report.push_back(title_of(sink).append(" ").append(describe(taken)));
+    if (taken.method == TakeoverMethod::Difference || !taken.column.empty()) return;  // the sink itself tells what it has
+    const auto untracked = std::ranges::find_if(topics, [&](const std::string& name) { return !commits_offsets(*topics_.at(name).scan); });
+    if (untracked == topics.end()) return;
+    warn(title_of(sink) + " receives rows twice if Flink or an earlier takeover has continued from this savepoint, which cannot be " +
+         "detected, since table '" + *untracked + "' commits no offsets to a consumer group");
   }
 
   /// The difference would take the stored key for another one and delete it, and with it the row that it has just written.
