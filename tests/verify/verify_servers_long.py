@@ -68,7 +68,20 @@ class Kafka(VerifyTest):
         self.commit(1)
         tables = self.tables("n INT", "n INT", options="'format' = 'json', 'key.format' = 'json', 'key.fields' = 'n'")
         report = self.verify(tables + "INSERT INTO u SELECT n FROM t", "--stopped", status=1)
-        self.assertEqual(self.examples(report), ["n=2: only the sink has this row"])
+        self.assertEqual(self.examples(report), ["n=2, (message key)=NULL: only the sink has this row"])
+
+    def test_a_key_is_compared_although_the_value_has_its_columns(self):
+        self.broker.send(self.source, [{"n": 1}, {"n": 2}])
+        self.broker.send(self.sink, [("1", "1"), ("7", "2")])
+        self.commit(2)
+        formats, insert = "'key.format' = 'csv', 'value.format' = 'csv'", "INSERT INTO u SELECT n FROM t"
+        report = self.verify(self.tables("n INT", "n INT", options=f"{formats}, 'key.fields' = 'n'") + insert, "--stopped", status=1)
+        self.expect(report, 2, differing=1)
+        self.assertIn("n=2, (message key)='7': only the sink has this row", self.examples(report))
+        upserts = self.tables("n INT", "n INT PRIMARY KEY NOT ENFORCED", "upsert-kafka", formats) + insert
+        self.assertIn("(message key)='7', n=2: only the sink has this row", self.examples(self.verify(upserts, "--stopped", status=1)))
+        self.broker.send(self.sink, [("7", None), ("2", "2")])
+        self.expect(self.verify(upserts, "--stopped"), 2)
 
     def test_a_running_job_may_be_anywhere_between_its_commit_and_the_end(self):
         script = self.tables("n INT", "n INT") + "INSERT INTO u SELECT n FROM t"

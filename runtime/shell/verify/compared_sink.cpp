@@ -11,6 +11,7 @@
 #include <weir/sql/repeatability.hpp>
 #include <weir/tables/stored_rows.hpp>
 #include <weir/tables/table_modules.hpp>
+#include <weir/tables/table_nodes.hpp>
 
 namespace weir::shell {
 namespace {
@@ -61,6 +62,7 @@ ComparedSink::ComparedSink(std::vector<const sql::Sink*> statements, const Repla
     stored_.emplace(rows::stored_rows_table(table().spec()), connectors);
     trace_statements(sources);
     choose_columns(request);
+    choose_message_key(connectors);
   } catch (const Failure& failure) {
     give_up(failure.what());
   }
@@ -149,6 +151,25 @@ void ComparedSink::choose_columns(const cli::VerifyRequest& request) {
   if (info_.excluded_columns.size() == fields.size()) throw Failure("all its columns are excluded");
 }
 
+// Bytes are compared, since they decide the partition of a message and what compaction removes.
+void ComparedSink::choose_message_key(const rows::TableConnectors& connectors) {
+  using enum ComparedColumn::Role;
+  const std::optional<rows::MessageSide> key = repeated_message_key(table().spec());
+  if (!key) return;
+  const rows::ColumnList places = rows::written_places(table().spec(), key->columns);
+  const auto varies = [&](std::uint32_t i) { return columns_[i].role == Excluded || columns_[i].role == Number; };
+  const bool has_registry = table().spec().options.required("key.format").ends_with("-confluent");
+  if (has_registry || std::ranges::any_of(places, varies)) {
+    info_.excluded_columns.push_back(
+        {kMessageKeyColumn, has_registry ? "encoding it would register a schema" : "it has a column that is not compared exactly"});
+    return;
+  }
+  keyed_.emplace(with_raw_message_key(stored_->spec()), connectors);
+  message_key_ = table().connector() == "upsert-kafka" ? Identity : Value;
+  if (message_key_ != Identity) return;
+  for (const std::uint32_t i : places) columns_[i].role = Value;  // a tombstone has only the bytes
+}
+
 std::optional<std::uint32_t> ComparedSink::window_column() const {
   const auto orders_windows = [](const sql::Attribute& column) {
     using Kind = sql::WindowShape::Kind;
@@ -164,16 +185,19 @@ std::optional<std::uint32_t> ComparedSink::window_column() const {
 
 OperatorFactory ComparedSink::trial_sink(const sql::Sink& statement) {
   if (!is_comparable()) return discarding_sink(statement.name()).make;
-  return recording_sink(statement.name(), {columns_, is_upserted(), window_column(), stored_->spec()}, trial_).make;
+  RowRecording recording{columns_, is_upserted(), window_column(), stored_->spec(), message_key_};
+  if (keyed_) recording.key_of = table().spec();
+  return recording_sink(statement.name(), std::move(recording), trial_).make;
 }
 
 JobGraph ComparedSink::reading_job() {
   // Before the source lists the files, since they may be committed in between.
   if (readings_.empty()) rules_.has_open_files = has_files_in_progress(stored_->spec().options);
-  const rows::SourceProperties reading = stored_->reading();
+  const rows::ConnectedTable& stored = keyed_ ? *keyed_ : *stored_;
+  const rows::SourceProperties reading = stored.reading();
   rows::ReadPlan plan;
   rows::Fields fields;
-  for (const rows::TableColumn& column : stored_->spec().columns) {
+  for (const rows::TableColumn& column : stored.spec().columns) {
     const auto key = std::ranges::find(reading.metadata, column.metadata.value_or(""), &rows::MetadataKey::key);
     plan.columns.push_back({static_cast<std::uint32_t>(fields.size())});
     fields.push_back({column.name, column.metadata ? key->type : column.type});
@@ -182,9 +206,9 @@ JobGraph ComparedSink::reading_job() {
   plan.type = rows::make_row_type(std::move(fields), reading.changes == rows::RowChanges::Appends ? Signs::None : Signs::Some);
   JobGraph graph;
   graph.name = info_.name;
-  graph.nodes.push_back(stored_->source(plan));
+  graph.nodes.push_back(stored.source(plan));
   graph.nodes.back().name = info_.name;
-  const RowRecording recording{columns_, reading.changes == rows::RowChanges::Upserts, window_column()};
+  const RowRecording recording{columns_, reading.changes == rows::RowChanges::Upserts, window_column(), {}, message_key_};
   graph.nodes.push_back(recording_sink("comparison", recording, readings_.emplace_back()));
   graph.edges.push_back({.from = 0, .to = 1, .routing = sql::holding(forward_routing(), plan.type), .type = plan.type.get()});
   return graph;

@@ -33,6 +33,7 @@ class ComparedSink {
  private:
   void trace_statements(const ReplayedSources& sources);
   void choose_columns(const cli::VerifyRequest& request);
+  void choose_message_key(const rows::TableConnectors& connectors);
   std::string exclusion_of(std::uint32_t column, const cli::VerifyRequest& request) const;
   rows::ColumnList identifying_columns() const;
   bool is_upserted() const;
@@ -42,7 +43,9 @@ class ComparedSink {
   std::vector<const sql::Sink*> statements_;
   std::string problem_;
   std::optional<rows::ConnectedTable> stored_;  // reads the table
-  ResultLineage lineage_;                       // of all statements
+  std::optional<rows::ConnectedTable> keyed_;   // replaces it if the keys of its messages are compared as bytes
+  ComparedColumn::Role message_key_ = ComparedColumn::Role::Excluded;
+  ResultLineage lineage_;  // of all statements
   std::vector<ComparedColumn> columns_;
   ComparisonRules rules_;
   cli::ComparedSinkInfo info_;

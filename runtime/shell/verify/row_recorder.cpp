@@ -7,6 +7,7 @@
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
 #include <weir/rows/value_text.hpp>
+#include <weir/tables/column_encoder.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::shell {
@@ -94,18 +95,22 @@ class RecordingWriter final : public rows::RowWriter {
 
   void open(OperatorContext& context) override {
     if (recording_.format_of) formats_.emplace(*recording_.format_of, context);
+    if (recording_.key_of) keys_.emplace(*recording_.key_of, *repeated_message_key(*recording_.key_of), "");
   }
 
   void write(rows::RowBatch& batch) override {
     const rows::Vectors columns = formats_ ? formats_->apply(batch.columns, batch.size()) : batch.columns;
+    if (keys_) keys_->bind(batch);
     std::vector<ComparedRow> compared(batch.size());
     for (std::size_t row = 0; row < batch.size(); ++row) {
       using enum ComparedRow::Change;
       const bool adds = batch.sign(row) > 0;
       compared[row].change = recording_.by_key ? (adds ? Upsert : Delete) : (adds ? Insert : Retract);
       compared[row].time = time_of(batch, columns, row);
-      for (std::size_t i = 0; i < columns.size(); ++i)
+      for (std::size_t i = 0; i < recording_.columns.size(); ++i)
         add_value(compared[row], recording_.columns[i], *columns[i], row, batch.row_type->fields()[i].type);
+      if (recording_.message_key != ComparedColumn::Role::Excluded)
+        add_message_key(compared[row], keys_ ? keys_->encode(row) : rows::bytes_or_none(*columns.back(), row));
     }
     recorded_.add(compared);
   }
@@ -130,9 +135,18 @@ class RecordingWriter final : public rows::RowWriter {
     values_.append(text, vector, row, type, column.storage);
   }
 
+  void add_message_key(ComparedRow& to, messaging::Bytes key) const {
+    std::string& text = recording_.message_key == ComparedColumn::Role::Identity ? to.identity : to.values;
+    text.append(text.empty() ? "" : ", ").append(kMessageKeyColumn).append("=");
+    if (!key) text += "NULL";
+    else if (std::ranges::all_of(*key, [](char c) { return c >= ' ' && c <= '~'; })) text.append("'").append(*key).append("'");
+    else text.append("x'").append(hex_text(*key)).append("'");
+  }
+
   const RowRecording recording_;
   RecordedRows& recorded_;
   std::optional<FormatRoundTrip> formats_;
+  std::optional<rows::ColumnEncoder> keys_;
   ComparedValueWriter values_;
 };
 

@@ -37,6 +37,9 @@ struct RowRecording {
   bool by_key = false;                              // a row replaces or deletes its key; otherwise the rows are a multiset
   std::optional<std::uint32_t> window_column = {};  // gives ComparedRow::time; by default that is the row's event time
   std::optional<rows::TableSpec> format_of = {};    // the rows are first written and read in the formats of this table
+  /// The bytes of a message's key are compared too. They are encoded as the sink `key_of` does, or else are in a column after `columns`.
+  ComparedColumn::Role message_key = ComparedColumn::Role::Excluded;
+  std::optional<rows::TableSpec> key_of = {};
 };
 
 /// `recorded` must outlive the job.

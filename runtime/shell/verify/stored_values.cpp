@@ -8,6 +8,7 @@
 #include <weir/connectors/message_format.hpp>
 #include <weir/sql/location.hpp>
 #include <weir/tables/jdbc_url.hpp>
+#include <weir/tables/stored_rows.hpp>
 #include <weir/tables/table_catalog.hpp>
 #include <weir/tables/table_nodes.hpp>
 
@@ -116,6 +117,26 @@ std::optional<std::string> converted_key_column(const rows::TableSpec& table) {
     }
   }
   return std::nullopt;
+}
+
+std::optional<rows::MessageSide> repeated_message_key(const rows::TableSpec& sink) {
+  const std::string connector = sink.options.required("connector");
+  if ((connector != "kafka" && connector != "upsert-kafka") || !sink.options.is("value.fields-include", "ALL")) return std::nullopt;
+  const rows::ColumnList columns = message_key_columns(sink);
+  if (columns.empty()) return std::nullopt;
+  return rows::message_side(sink.options, "key.format", columns, rows::fields_of(sink, columns));
+}
+
+rows::TableSpec with_raw_message_key(rows::TableSpec stored) {
+  std::vector<std::string> unset;
+  for (const auto& [key, value] : stored.options.all()) {
+    if (key.starts_with("key.")) unset.push_back(key);
+  }
+  rows::TableOptions::Values set{{"key.format", "raw"}, {"value.fields-include", "EXCEPT_KEY"}};
+  if (stored.options.text("connector") == "kafka") set["key.fields"] = kMessageKeyColumn;
+  else stored.primary_key = {static_cast<std::uint32_t>(stored.columns.size())};
+  stored.columns.push_back({kMessageKeyColumn, rows::DataType::of(rows::TypeId::Bytes)});
+  return rows::with_options(std::move(stored), set, unset);
 }
 
 FormatRoundTrip::FormatRoundTrip(const rows::TableSpec& table, OperatorContext& context) {

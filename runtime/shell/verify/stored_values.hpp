@@ -24,6 +24,12 @@ std::vector<ColumnStorage> storage_of_columns(const rows::TableSpec& table);
 /// Returns a column of the primary key whose values a JDBC table's server may pad, round or reformat. Throws like storage_of_columns().
 std::optional<std::string> converted_key_column(const rows::TableSpec& table);
 
+/// Returns the key of a Kafka sink's messages if their values have its columns too. A source takes these columns from the value.
+std::optional<rows::MessageSide> repeated_message_key(const rows::TableSpec& sink);
+/// For the stored rows of such a sink: returns the table with a last column that has the bytes of the key, or NULL for none.
+rows::TableSpec with_raw_message_key(rows::TableSpec stored);
+inline constexpr const char* kMessageKeyColumn = "(message key)";
+
 /// Encodes and decodes rows with the formats of a table that has no virtual columns. Formats with a schema registry are left out, since
 /// encoding would register a schema. For one task.
 class FormatRoundTrip {
