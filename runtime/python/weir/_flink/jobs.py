@@ -75,13 +75,11 @@ def script_with(settings: Mapping[str, str], needs: Needs, *statements: str) -> 
     )
 
 
-def _failures_allowed(settings: Mapping[str, str]) -> int | None:
-    """As in Flink, a job without checkpoints and without a restart strategy fails at its first failure. None is the engine's default."""
+def _restarts(settings: Mapping[str, str]) -> bool:
+    """As in Flink, a job without checkpoints ends at its first failure."""
     strategy = settings.get("restart-strategy.type", settings.get("restart-strategy"))
-    has_checkpoints = "execution.checkpointing.interval" in settings or any(
-        each.startswith(_PATH_OPTIONS[:2]) for each in launch.current.options
-    )
-    return None if has_checkpoints and strategy not in ("none", "off", "disable") else 1
+    has_directory = any(each.startswith(("--state-dir", "--checkpoint-dir")) for each in launch.current.options)
+    return (has_directory or "execution.checkpointing.interval" in settings) and strategy not in ("none", "off", "disable")
 
 
 def _run(job: FlinkJob, name: str, options: list[str]) -> EmbeddedRun:
@@ -95,9 +93,11 @@ class _LocalJob:
     def __init__(self, job: FlinkJob, number: int) -> None:
         suffix = f"-{number}" if number > 1 else ""
         options = [each + suffix if each.partition("=")[0] in _PATH_OPTIONS else each for each in launch.current.options]
-        defaults = {"--quiet": "", "--max-failures": (allowed := _failures_allowed(job.settings)) and f"={allowed}"}
         given = {each.partition("=")[0] for each in options}
-        options += [key + value for key, value in defaults.items() if key not in given and isinstance(value, str)]
+        if "--quiet" not in given:
+            options.append("--quiet")
+        if "--max-failures" not in given and not _restarts(job.settings):
+            options.append("--max-failures=1")
         if "pipeline.name" in job.settings:  # it also names the job's directory for checkpoints
             job = job._replace(settings={**job.settings, "pipeline.name": job.settings["pipeline.name"] + suffix})
         self._run = _run(job, (launch.current.module or launch.current.file).removesuffix(".py") + suffix + ".py", options)

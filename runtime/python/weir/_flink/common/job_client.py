@@ -1,10 +1,10 @@
-"""The handle of a job that a program has started."""
+"""The handle of a job that a program has started, and the iterator over its results."""
 
 import enum
 import time
 import uuid
-from collections.abc import Callable
-from typing import Any, ClassVar, Protocol
+from collections.abc import Callable, Iterator
+from typing import Any, ClassVar, Protocol, Self
 
 from weir._flink.api import Api
 
@@ -26,6 +26,22 @@ class Execution(Protocol):
         """Raises JobFailed or TimeoutError."""
 
     def cancel(self) -> None: ...
+
+
+class CloseableIterator(Iterator[Any]):
+    def __init__(self, results: Iterator[Any], close: Callable[[], None] = lambda: None) -> None:
+        self._results, self.close = results, close
+
+    def __next__(self) -> Any:
+        return next(self._results)
+
+    next = __next__
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class JobID(str):

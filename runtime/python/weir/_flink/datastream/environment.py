@@ -223,9 +223,9 @@ class StreamExecutionEnvironment(Api):
         if not roots and not self._attached and not (roots := list(self._pending)):
             raise PipelineError("the job has no operators; add a sink such as print() to a stream before execute()")
         plan, settings = self._plan(roots), self._settings()
-        settings |= {"execution.runtime-mode": "BATCH" if self._is_batch(roots) else "STREAMING"} | (
-            {"pipeline.name": name} if name else {}
-        )
+        settings["execution.runtime-mode"] = "BATCH" if self._is_batch(roots) else "STREAMING"
+        if name:
+            settings["pipeline.name"] = name
         single = [node.name for node in plan.nodes if node.parallelism == 1 and node.operator and node.kind is not Kind.SOURCE]
         if single and self.get_parallelism() > 1:
             notice(f"the operator '{single[0]}' has the parallelism 1, so the whole job has; Weir sets the parallelism for each job")

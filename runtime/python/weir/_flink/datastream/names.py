@@ -4,6 +4,7 @@ from types import ModuleType
 
 from weir._flink.api import exports
 from weir._flink.common import avro_rows, csv_rows, json_rows
+from weir._flink.common.job_client import CloseableIterator
 from weir._flink.datastream import functions, settings, state, streams, triggers, windowed, windows
 from weir._flink.datastream.connectors import file_formats, files, jdbc, kafka, memory, tables
 from weir._flink.datastream.environment import StreamExecutionEnvironment
@@ -21,7 +22,7 @@ def _aliases(target: object, names: str) -> dict[str, object]:
 
 
 _FUNCTIONS = _classes(functions) | exports(contexts.RuntimeContext, contexts.TimerService, KeyedStateStore=contexts.StateStore)
-_STREAMS = _classes(streams, windowed)
+_STREAMS = _classes(streams, windowed) | exports(CloseableIterator)
 _WINDOWS = (
     _classes(windows, triggers)
     | _aliases(windows.WindowSerializer, "TimeWindowSerializer CountWindowSerializer GlobalWindowSerializer")

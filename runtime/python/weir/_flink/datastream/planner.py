@@ -179,6 +179,7 @@ class Plan:
         return consumer.kind in _CHAINS_TO and consumer.is_chainable and has_same_tasks
 
     def _has_raw_results(self, node: Node) -> bool:
+        """Whether its results come from a function, and have not passed a coder yet."""
         if node.keeps_elements:
             return self._is_chained(node.inputs[0]) and self._has_raw_results(node.inputs[0])
         return node.kind not in (Kind.SOURCE, Kind.UNION, Kind.WATERMARKS)

@@ -2,10 +2,11 @@
 
 import functools
 import operator
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from typing import Any, Self
 
 from weir._flink.api import Api, notice, unsupported
+from weir._flink.common.job_client import CloseableIterator
 from weir._flink.common.typeinfo import PICKLED, STRING, TupleTypeInfo, TypeInformation, declared
 from weir._flink.common.watermarks import WatermarkStrategy
 from weir._flink.datastream import functions
@@ -186,28 +187,13 @@ class DataStream(_Transformation):
         self._environment._add(node)
         return DataStreamSink(self._environment, node)
 
-    def execute_and_collect(self, job_execution_name: str | None = None, limit: int | None = None) -> "CloseableIterator | list[Any]":
-        results = CloseableIterator(self._environment._collect(self._elements()._node, job_execution_name))
+    def execute_and_collect(self, job_execution_name: str | None = None, limit: int | None = None) -> CloseableIterator | list[Any]:
+        elements = self._environment._collect(self._elements()._node, job_execution_name)
+        results = CloseableIterator(elements, elements.close)
         if limit is None:
             return results
         with results:
             return [element for _, element in zip(range(limit), results, strict=False)]
-
-
-class CloseableIterator(Iterator[Any]):
-    def __init__(self, elements: Any) -> None:
-        self._elements, self.close = elements, elements.close
-
-    def __next__(self) -> Any:
-        return next(self._elements)
-
-    next = __next__
-
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *error: object) -> None:
-        self.close()
 
 
 def _combined_field(combine: Callable[[Any, Any], Any], position: int | str, first: Any, second: Any) -> Any:

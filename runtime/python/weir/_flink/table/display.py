@@ -1,33 +1,16 @@
 """Prints results in Flink's table format."""
 
 import datetime
-import decimal
 import math
 import unicodedata
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from weir._flink.common.java_values import double_text, printed_float
 from weir.column_types import ColumnType
 
 NULL = "<NULL>"
 _WIDTHS = {"TINYINT": 4, "SMALLINT": 6, "INT": 11, "BIGINT": 20, "BOOLEAN": 5, "DATE": 10}
-
-
-def shortest_float(value: float) -> float:
-    """The double with the fewest digits that is the same 32-bit float."""
-    import numpy as np
-
-    return float(str(np.float32(value)))
-
-
-def _float_text(value: float) -> str:
-    """Java uses an exponent outside of the range from 0.001 to 10,000,000."""
-    if not math.isfinite(value):
-        return "NaN" if math.isnan(value) else "Infinity" if value > 0 else "-Infinity"
-    if value == 0 or 1e-3 <= abs(value) < 1e7:
-        return repr(value)
-    digits, exponent = f"{decimal.Decimal(repr(value)).normalize():e}".split("e")
-    return f"{digits if '.' in digits else digits + '.0'}E{int(exponent)}"
 
 
 def _fraction(microseconds: int, precision: int) -> str:
@@ -41,7 +24,7 @@ def text_of(value: Any, type_: ColumnType, zone: datetime.tzinfo) -> str:
         case "BOOLEAN":
             return str(value).upper()
         case "FLOAT" | "DOUBLE":
-            return _float_text(shortest_float(value) if type_.kind == "FLOAT" else value)
+            return double_text(printed_float(value) if type_.kind == "FLOAT" else value)
         case "DECIMAL":
             return f"{value:f}"
         case "BYTES":

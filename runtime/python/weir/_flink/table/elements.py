@@ -6,6 +6,7 @@ import functools
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from weir._flink.common.memory_table import MemoryTable
 from weir._flink.common.time import Instant
 from weir._flink.table import types
 from weir._flink.table.session import Session, hidden_name
@@ -26,22 +27,6 @@ _INFERRED = {
     datetime.time: DataTypes.TIME(),
     datetime.datetime: DataTypes.TIMESTAMP_LTZ(),
 }
-
-
-class _Columns:
-    """The part of an Arrow table's interface with which a source is served. Most values can then be sent without importing pyarrow."""
-
-    def __init__(self, values: dict[str, list[Any]]) -> None:
-        self._values = values
-
-    def slice(self, first: int, count: int) -> "_Columns":
-        return _Columns({name: values[first : first + count] for name, values in self._values.items()})
-
-    def __len__(self) -> int:
-        return len(next(iter(self._values.values())))
-
-    def __getitem__(self, name: str) -> list[Any]:
-        return self._values[name]
 
 
 def _named_values(row: Any, names: Sequence[str] = ()) -> dict[str, Any]:
@@ -128,7 +113,7 @@ def query_of_elements(session: Session, elements: Iterable[Any], schema: Any) ->
         if _has_null_type(schema):
             raise ValueError("cannot infer the type of a column that has only None; pass a schema")
     columns = zip(*(_stored(row, schema) for row in rows), strict=True) if rows else [()] * len(schema)
-    return _source(session, schema, _Columns(dict(zip(schema.names, map(list, columns), strict=True))))
+    return _source(session, schema, MemoryTable(dict(zip(schema.names, columns, strict=True))))
 
 
 def query_of_frame(session: Session, frame: Any, schema: Any, zone: datetime.tzinfo) -> str:

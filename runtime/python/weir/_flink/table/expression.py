@@ -135,14 +135,11 @@ class Expression:
 
     def __str__(self) -> str:
         node = self._node
-        arguments = ", ".join(str(Expression(each)) for each in node.arguments)
-        return (
-            str(node.value)
-            if node.kind == "column"
-            else node.template
-            if node.kind == "literal"
-            else f"{node.value or node.kind}({arguments})"
-        )
+        if node.kind == "column":
+            return str(node.value)
+        if node.kind == "literal":
+            return node.template
+        return f"{node.value or node.kind}({', '.join(str(Expression(each)) for each in node.arguments)})"
 
     def __iter__(self) -> Any:
         raise TypeError("an Expression is not iterable")

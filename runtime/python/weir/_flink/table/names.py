@@ -3,6 +3,7 @@
 from typing import Any, TypeVar
 
 from weir._flink.api import exports
+from weir._flink.common.job_client import CloseableIterator
 from weir._flink.table import (
     catalog,
     config,
@@ -45,7 +46,7 @@ _EXPORTED = {  # by the package too
     "table_config": exports(config.TableConfig),
     "table_descriptor": exports(schema.TableDescriptor, schema.FormatDescriptor),
     "table_environment": exports(environment.TableEnvironment, environment.StreamTableEnvironment),
-    "table_result": exports(results.TableResult, results.CloseableIterator),
+    "table_result": exports(results.TableResult, CloseableIterator),
     "table_schema": exports(schema.TableSchema),
 }
 _OTHERS = {

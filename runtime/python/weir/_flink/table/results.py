@@ -2,12 +2,13 @@
 
 import datetime
 import itertools
-from collections.abc import Generator, Iterable, Iterator, Sequence
-from typing import Any, Self
+from collections.abc import Generator, Iterable, Sequence
+from typing import Any
 
 from weir._flink import jobs
 from weir._flink.api import Api, unsupported
-from weir._flink.common.job_client import JobClient, JobStatus
+from weir._flink.common.java_values import printed_float
+from weir._flink.common.job_client import CloseableIterator, JobClient, JobStatus
 from weir._flink.table import display, types
 from weir._flink.table.schema import ResolvedSchema, TableSchema
 from weir._flink.table.session import Session
@@ -22,29 +23,6 @@ _OPERATION = "weir$operation"
 
 class ResultKind:
     SUCCESS, SUCCESS_WITH_CONTENT = range(2)
-
-
-class CloseableIterator:
-    def __init__(self, rows: Iterator[Row], source: Generator[Any, None, None] | None = None) -> None:
-        self._rows, self._source = rows, source
-
-    def __iter__(self) -> Self:
-        return self
-
-    def __next__(self) -> Row:
-        return next(self._rows)
-
-    next = __next__
-
-    def close(self) -> None:
-        if self._source:
-            self._source.close()
-
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
 
 
 class TableResult(Api):
@@ -99,7 +77,7 @@ def _python_value(value: Any, type_: ColumnType, zone: datetime.tzinfo) -> Any:
             keys, items = type_.element.fields.values()
             return {_python_value(key, keys, zone): _python_value(item, items, zone) for key, item in value.items()}
         case "FLOAT":
-            return display.shortest_float(value)
+            return printed_float(value)
         case "BYTES":
             return bytearray(value)
         case "TIMESTAMP_LTZ":
@@ -177,7 +155,7 @@ class QueryResult(TableResult):
     def collect(self) -> CloseableIterator:
         columns = self._planned.columns.values()
         rows = (Row.of_kind(kind, *map(_python_value, row, columns, itertools.repeat(self._zone))) for kind, row in self._remaining())
-        return CloseableIterator(rows, self._changes)
+        return CloseableIterator(rows, self.cancel)
 
     def print(self) -> None:
         columns = self._planned.columns

@@ -112,11 +112,8 @@ class Scope:
             return [Node("column", value=name) for name in names]
         if node.kind == "columns":
             chosen = [name for each in node.arguments for name in self._chosen(each)]
-            return [
-                Node("column", value=name)
-                for name in (chosen if node.value == "with" else names)
-                if node.value == "with" or name not in chosen
-            ]
+            kept = chosen if node.value == "with" else [name for name in names if name not in chosen]
+            return [Node("column", value=name) for name in kept]
         if node.kind == "flatten":
             type_ = self.type_of(node.arguments[0])
             return [Node("field", node.arguments, name) for name in type_.fields] if type_.kind == "ROW" else list(node.arguments)
@@ -174,11 +171,8 @@ class Scope:
     def _sum(self, node: Node) -> str:
         if not self._is_text(node):
             return f"({' + '.join(map(self.sql, node.arguments))})"
-        return (
-            "("
-            + " || ".join(self.sql(each) if self._is_text(each) else f"CAST({self.sql(each)} AS STRING)" for each in node.arguments)
-            + ")"
-        )
+        texts = (self.sql(each) if self._is_text(each) else f"CAST({self.sql(each)} AS STRING)" for each in node.arguments)
+        return f"({' || '.join(texts)})"
 
     def _call(self, node: Node) -> str:
         if node.value == "COUNT" and node.arguments[0] == Node("column", value="*"):

@@ -73,7 +73,7 @@ class Session:
         self.settings, self.execution_environment = settings, execution_environment
         self.needs: Needs = ()
         self.catalog, self.database = "default_catalog", "default_database"
-        self.temporary: dict[str, str] = {}  # the kinds of the temporary tables and views, by name
+        self.temporary: set[str] = set()  # the names of the temporary tables and views
         self._views: dict[str, _View] = {}
         self._permanent: set[tuple[str, ...]] = set()  # the paths of the tables and views that a temporary one would hide
         self._packed_changes = 0
@@ -163,6 +163,7 @@ class Session:
         return job
 
     def _track(self, statement: str) -> None:
+        """Records the effect of a definition on the current database, the temporary objects, and the views of Tables."""
         words, name = tokens.outer_words(statement), _defined_name(statement)
         kind = next((word for word in words[:5] if word in ("TABLE", "VIEW")), "")
         path = tuple(self.qualified(_path_in(statement))) if kind else ()
@@ -177,9 +178,9 @@ class Session:
         if words[0] == "DROP" and kind:
             self._views.pop(name, None)
         if words[1] == "TEMPORARY" and kind:
-            self.temporary = {key: each for key, each in self.temporary.items() if key != name} | (
-                {name: kind} if words[0] == "CREATE" else {}
-            )
+            self.temporary.discard(name)
+            if words[0] == "CREATE":
+                self.temporary.add(name)
         if words[0] == "CREATE" and kind == "VIEW":
             self._views[name] = _View(_names_in(statement.split(name, 1)[-1]), is_resolved=False)
 

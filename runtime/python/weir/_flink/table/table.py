@@ -47,9 +47,8 @@ class Table(Api):
         self._session, self._query, self._order = session, query, order
         self._planned = session.describe(query)
         self._columns, self._time = self._planned.columns, self._planned.time
-        self._written: tuple[str, Needs] | None = (
-            None  # the text of sql_query(), which may sort, and the definitions that it was given with
-        )
+        # The text of sql_query(), which may sort, and the definitions that it was given with.
+        self._written: tuple[str, Needs] | None = None
         self._open_join: tuple[str, Scope] | None = None  # a join up to its ON, since its condition may follow in where()
         self._name = ""
         self._declared_as = ""  # the path, if it is the result of from_path()
@@ -89,6 +88,7 @@ class Table(Api):
 
     def _final_query(self) -> str:
         """The query for a sink. In streaming mode, a limit makes a changelog, which has no order."""
+        # The written text keeps its ORDER BY, and means the same as long as only Python objects and CREATE statements have followed it.
         if self._written and all(each.sql.split()[:1] in ([], ["CREATE"]) for each in self._needs[len(self._written[1]) :]):
             return self._written[0]
         order = self._order

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from weir._flink.common.coders import collection_element
+from weir._flink.common.memory_table import MemoryTable
 from weir._flink.common.typeinfo import LONG, TypeInformation
 from weir._flink.datastream.connectors.tables import Source
 from weir._flink.datastream.graph import SourceTable
@@ -15,25 +16,9 @@ from weir._state_encoding import pickling
 _MOST_PACED_ROWS = 1000  # a batch costs about 0.1 ms
 
 
-class _OneColumn:
-    """What the engine's source for tables in memory needs of an Arrow table."""
-
-    def __init__(self, values: Sequence[Any], batch_rows: int | None = None) -> None:
-        self._values, self._batch_rows = values, batch_rows
-
-    def slice(self, first: int, count: int) -> "_OneColumn":
-        return _OneColumn(self._values[first : first + (self._batch_rows or count)])
-
-    def __len__(self) -> int:
-        return len(self._values)
-
-    def __getitem__(self, name: str) -> list[Any]:
-        return list(self._values)
-
-
 def _table(type_: TypeInformation, decode: Operator, column: dict[str, str], values: Sequence[Any]) -> SourceTable:
     def table(batch_rows: int | None, paced: SourceTable | None) -> SourceTable:
-        code = code_of(_OneColumn(values, batch_rows))
+        code = code_of(MemoryTable(dict.fromkeys(column, values), batch_rows))
         return SourceTable(type_, decode, column, {"connector": "python", "code": code.name}, needs=(code,), paced=paced)
 
     return table(None, None if values[_MOST_PACED_ROWS:] else table(1, None))
