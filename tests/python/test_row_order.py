@@ -234,6 +234,42 @@ def test_swapped_columns_of_symmetric_data_are_not_a_reordering(form, function):
         assert mapped(form, function, a=[1, 2, -1, -2], b=[2, 1, -2, -1]) == [1, 2, -1, -2]
 
 
+MIRRORS = [
+    ("numpy", lambda batch: {"a": 3 - batch["a"], "b": 4 - batch["b"], "y": batch["a"]}),
+    ("pandas", lambda frame: pandas.DataFrame({"a": 3 - frame.a.values, "y": frame.a.values})),
+    ("polars", lambda frame: frame.with_columns(a=3 - polars.col("a"), b=4 - polars.col("b"), y="a")[["a", "b", "y"]]),
+]
+
+
+@pytest.mark.parametrize(("form", "function"), MIRRORS)
+def test_an_edit_that_maps_the_batch_onto_itself_gets_a_warning(form, function):
+    with pytest.warns(match="'a' is returned in another order"):
+        mapped(form, function, a=[1, 2], b=[0, 4])
+
+
+@pytest.mark.parametrize(("form", "function"), MIRRORS)
+@pytest.mark.filterwarnings("ignore:the function reorders")
+def test_a_known_edit_is_not_taken_for_a_reordering(form, function):
+    send = task(form, function, a=int, b=int)
+    assert send(a=[5, 6], b=[8, 7]) == [5, 6]
+    assert send(a=[1, 2], b=[0, 4]) == [1, 2]
+
+
+@pytest.mark.parametrize(
+    ("form", "function"),
+    [
+        ("pandas", lambda frame: frame.assign(y=frame.a).sort_values("b", ignore_index=True)),
+        ("pandas", lambda frame: frame.merge(pandas.DataFrame({"b": [0, 4, 9], "y": [2, 1, 0]}), sort=True)),
+        ("polars", lambda frame: frame.lazy().sort("b").with_columns(y="a").collect()),
+        ("polars", lambda frame: frame[::-1].with_columns(y="a")),
+        ("arrow", lambda batch: batch.append_column("y", batch["a"]).sort_by("b")),
+    ],
+)
+@pytest.mark.filterwarnings("error")
+def test_a_call_that_moves_rows_is_not_taken_for_an_edit(form, function):
+    assert mapped(form, function, a=[1, 2], b=[4, 0]) == [1, 2]
+
+
 @pytest.mark.filterwarnings("error")
 def test_earlier_batches_decide_about_symmetric_data():
     sorts = task("polars", lambda frame: frame.sort("b").with_columns(y="a"), a=int, b=int)

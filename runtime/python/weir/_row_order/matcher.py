@@ -38,6 +38,7 @@ class RowMatcher:
         self._adds = adds
         self._sampling = Sampling()
         self._reorders = False
+        self._is_certain = False  # that it reorders, and does not merely edit columns into a permutation
         self._has_paired = False  # whether input columns have come back in another order that no swap explains
         self._labeled: set[str] = set()  # the results whose index has the keys of a lookup
         self._edited: set[str] = set()  # the input columns that have come back with other values
@@ -55,6 +56,7 @@ class RowMatcher:
         if seen and seen.has_reordered and batch.size > 1:
             self._sampling.count_reordering()
             self._reorders |= bool(seen.reordered_at)
+            self._is_certain |= bool(seen.reordered_at) and seen.is_certain
         inputs = {name: result[name] for name in column_names(result) if name in batch._columns and name not in self._adds}
         return {name: self._matched(name, result[name], inputs, batch, seen) for name in self._adds}
 
@@ -112,12 +114,12 @@ class RowMatcher:
                         f"'{name}' is taken not to be reordered; leave edited columns out of the result, or restore the order of the rows"
                     )
                 return None
-            if is_edited and not self._reorders:
+            if is_edited and not self._is_certain:
                 return None
             self._has_paired = True
-        if len(pairing.moved) == 1 and not (self._reorders and is_pandas(values)):
-            # An edit can permute one column, as a negation does to 1 and -1. Only in pandas does the index tell that from a reordering.
-            if pairing.moved[0] in self._edited:
+        if not self._is_certain or (len(pairing.moved) == 1 and not is_pandas(values)):
+            # An edit can permute columns, as a negation does to 1 and -1. For a single column, only a pandas index rules that out.
+            if len(pairing.moved) == 1 and pairing.moved[0] in self._edited:
                 return None
             self._warn(
                 f"the column '{pairing.moved[0]}' is returned in another order, and '{name}' is taken to be in that order too; "

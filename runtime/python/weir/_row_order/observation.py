@@ -1,5 +1,6 @@
 """Follows the order of the rows through one call of a function, by comparing the values that go into and come out of its library calls."""
 
+import re
 from typing import Any
 
 import numpy as np
@@ -23,6 +24,8 @@ from weir.batches import Batch
 _MAX_VALUES = 200  # a function that produces more has a loop, and to compare the whole batch in each round would take too long
 # These calls of polars only build a query, so there are no values to compare.
 _LAZY_REORDERINGS = ("LazyFrame.sort", "LazyFrame.reverse", "Expr.sort", "Expr.sort_by", "Expr.reverse", "Expr.shuffle")
+# Calls that move whole rows. Any other call that returns permuted input columns may have edited them.
+_MOVES_ROWS = re.compile(r"sort|merge|join|take|gather|reverse|sample|reindex|pivot|GroupBy|__getitem__")
 
 
 def _contents(value: Any) -> dict[Any, Any]:
@@ -44,6 +47,7 @@ class Observation:
     def __init__(self, batch: Batch) -> None:
         self.has_reordered = False
         self.reordered_at = ""  # the file and line that reordered the rows, unless the function has restored their order since
+        self.is_certain = False  # whether a call has moved whole rows, which an edit of columns cannot explain
         self.is_renumbered = False  # whether the reordered rows have got an index that does not lead back to the batch
         self._batch = batch
         self._reordered: list[Any] = []
@@ -63,7 +67,7 @@ class Observation:
         value = arguments[0] if result is None and arguments else result  # such a method works in place
         if self._has_rows(value):
             self._values += 1
-            self._follow(value, [each for each in arguments if each is not value], place)
+            self._follow(name, value, [each for each in arguments if each is not value], place)
         return self._values < _MAX_VALUES
 
     def _has_rows(self, value: Any) -> bool:
@@ -77,7 +81,7 @@ class Observation:
             return True
         return bool(self.reordered_at) and moves_rows(order_by_index(value, self._batch)) and not self.is_lookup(value)
 
-    def _follow(self, value: Any, arguments: list[Any], place: str) -> None:
+    def _follow(self, name: str, value: Any, arguments: list[Any], place: str) -> None:
         sources = list(filter(self._has_rows, arguments))
         reordered = list(filter(self._is_reordered, [*sources, value]))
         keeps_index = is_pandas(value) and bool(sources) and is_pandas(sources[0]) and value.index.is_(sources[0].index)
@@ -93,6 +97,9 @@ class Observation:
             has_moved = bool(pairing.moved)
         else:  # the function has dropped or edited the input columns
             has_moved = self._has_lazy_reordering or bool(sources and not reordered and _permutes(sources[0], value))
+        if has_moved and not reordered and (self._has_lazy_reordering or (pairing and _MOVES_ROWS.search(name))):
+            self.is_certain = True
+        self.is_certain |= has_row_numbers(value) and moves_rows(order)
         self._has_lazy_reordering = False
 
         if has_moved:
