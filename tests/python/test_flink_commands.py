@@ -86,6 +86,25 @@ stream.union(stream)
     assert "interleave" in after
 
 
+def test_times_keep_their_digits_from_a_table_to_a_stream_and_back():
+    source = """
+from pyflink.common import Types
+from pyflink.datastream import StreamExecutionEnvironment
+env = StreamTableEnvironment.create(StreamExecutionEnvironment.get_execution_environment())
+table = env.sql_query("SELECT TIMESTAMP '2020-01-02 03:04:05.123' a, ARRAY[TO_TIMESTAMP_LTZ(1500, 3)] b, TIME '01:02:03.456' c")
+table = env.from_data_stream(env.to_data_stream(table))
+print(*(each.sql for each in table.get_schema().get_field_data_types()))
+print(*next(table.select(col("a").cast("STRING"), col("c").cast("STRING")).execute().collect()))
+print(*env.to_retract_stream(env.sql_query("SELECT TO_TIMESTAMP_LTZ(1500, 3)"), Types.INSTANT()).execute_and_collect())
+print("exact so far", file=sys.stderr)
+env.to_data_stream(env.sql_query("SELECT ARRAY[TIMESTAMP '2020-01-02 03:04:05.123456789']"))
+"""
+    done = run(source)
+    wanted = ["TIMESTAMP(3) ARRAY<TIMESTAMP_LTZ(3)> TIME(3)", "2020-01-02 03:04:05.123 01:02:03.456", "(True, Instant<1, 500000000>)"]
+    assert done.stdout.splitlines() == wanted, done.stderr
+    assert ["only microseconds" in each for each in done.stderr.split("exact so far")] == [False, True]
+
+
 def test_deduplication_and_plans_have_a_notice():
     source = """
 env.execute_sql("CREATE TABLE t (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen', 'number-of-rows' = '1')")

@@ -15,6 +15,7 @@ class TypeInformation:
     parts: tuple["TypeInformation", ...] = ()  # the types of the fields, of the elements, or of keys and values
     names: tuple[str, ...] = dataclasses.field(default=(), compare=False)  # of a row's fields, if they were given
     digits: tuple[int, int] = dataclasses.field(default=(38, 18), compare=False)  # a decimal's precision and scale in a table
+    fraction_digits: int | None = dataclasses.field(default=None, compare=False)  # of a time or timestamp that comes from a table
     is_row_data: bool = dataclasses.field(default=False, compare=False)  # whether Java holds the row as RowData, which prints differently
 
     def get_field_types(self) -> list["TypeInformation"]:

@@ -51,9 +51,9 @@ class _DeclaredTable(Table):
 
 
 def _physical_types(type_: TypeInformation, precision: int) -> dict[str, str]:
+    """The SQL types of a stream's fields. Outside a Row, Java's numbers and booleans are primitives, which cannot be null."""
     names = type_.get_field_names() if rows.has_fields(type_) else ["f0"]
-    columns = rows.columns_for(type_)[0].values()
-    types = (f"{each.kind}({precision})" if each.kind.startswith("TIMESTAMP") else each.sql for each in columns)
+    types = (rows.column_type(each, precision).sql for each in (type_.parts if rows.has_fields(type_) else [type_]))
     is_strict = type_.kind != "RowTypeInfo"
     return {name: sql + _NOT_NULL * (is_strict and sql in _PRIMITIVES) for name, sql in zip(names, types, strict=True)}
 
@@ -194,10 +194,16 @@ def _require_insertions(session: Any, query: str) -> None:
         raise
 
 
+def _has_nanoseconds(type_: ColumnType) -> bool:
+    return (type_.kind.startswith("TIME") and type_.precision > 6) or any(map(_has_nanoseconds, type_.fields.values()))
+
+
 def _stream_of(t_env: Any, table: Any, type_: TypeInformation, changelog_mode: str, names: list[str] | None = None) -> DataStream:
     environment, session = t_env._execution_environment, t_env._session
     if environment is None:
         raise PipelineError("converting a table to a stream needs StreamTableEnvironment.create() with an execution environment")
+    if any(map(_has_nanoseconds, table._columns.values())):
+        notice("a stream has only microseconds, so the timestamps of a table lose any further digits; Flink keeps them outside Python")
     wanted = map(rows.column_type, type_.parts if rows.has_fields(type_) else [type_])
     columns = {
         f"f{index}": quoting.name(name) if table._columns[name].kind == each.kind else f"CAST({quoting.name(name)} AS {each.sql})"
@@ -208,10 +214,10 @@ def _stream_of(t_env: Any, table: Any, type_: TypeInformation, changelog_mode: s
         session.notice_other_steps(query, table._columns)
         query = f"SELECT * FROM TO_CHANGELOG(TABLE ({query}), op => DESCRIPTOR({_OPERATION}))"
         query += f" WHERE {_OPERATION} <> 'UPDATE_BEFORE'" if changelog_mode == "upsert" else ""
-        columns["operation"], convert = _OPERATION, rows.from_column(type_)
+        columns["operation"], read_element = _OPERATION, read
 
         def read(values: tuple[Any, ...]) -> Any:
-            element = convert(values[:-1]) if convert and rows.has_fields(type_) else values[0]
+            element = read_element(values[:-1] if len(values) > 2 else values[0])
             kind = RowKind[values[-1]]
             if isinstance(element, Row):
                 element.set_row_kind(kind)

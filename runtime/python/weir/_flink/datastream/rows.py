@@ -1,5 +1,6 @@
 """Converts between the values of typed streams and those of SQL's columns."""
 
+import dataclasses
 import datetime
 from collections.abc import Callable
 from typing import Any
@@ -34,12 +35,18 @@ def has_fields(type_: TypeInformation) -> bool:
     return type_.kind in ("RowTypeInfo", "TupleTypeInfo")
 
 
-def column_type(type_: TypeInformation) -> ColumnType:
+def column_type(type_: TypeInformation, precision: int | None = None) -> ColumnType:
+    """Timestamps have Python's six digits. With `precision`, they have the digits of the column that they come from, or else that many."""
     if type_ == BYTES:
         return ColumnType("BYTES")
     if type_.kind == "BigDecimal":
         return Decimal(*type_.digits)
-    parts = [column_type(each) for each in type_.parts]
+    if type_.kind == "TimeTypeInfo" and type_.fraction_digits:
+        return ColumnType(f"TIME({type_.fraction_digits})", type_.fraction_digits)
+    if type_.kind in ("TimestampTypeInfo", "Instant") and precision is not None:
+        digits = precision if type_.fraction_digits is None else type_.fraction_digits
+        return ColumnType(f"{_COLUMN_TYPES[type_.kind].kind}({digits})", digits)
+    parts = [column_type(each, precision) for each in type_.parts]
     if has_fields(type_):
         return row_of(dict(zip(type_.get_field_names(), parts, strict=True)))
     if parts:
@@ -60,7 +67,7 @@ def stream_type(type_: ColumnType) -> TypeInformation:
         return TypeInformation("BigDecimal", digits=(type_.precision, type_.scale))
     if type_.kind not in _STREAM_TYPES:
         raise unsupported(f"the type {type_} in a DataStream", "cast the column to another type")
-    return _STREAM_TYPES[type_.kind]
+    return dataclasses.replace(_STREAM_TYPES[type_.kind], fraction_digits=type_.precision if type_.kind.startswith("TIME") else None)
 
 
 def _nested(type_: TypeInformation, parts: list[Converter | None], fields: Converter) -> Converter | None:
@@ -84,7 +91,8 @@ def to_column(type_: TypeInformation) -> Converter | None:
     if type_.kind == "Instant":
         return lambda value: value and _EPOCH + datetime.timedelta(seconds=value.seconds, microseconds=value.nanos // 1000)
     if type_.kind == "TimeTypeInfo":
-        return lambda value: value and value.replace(microsecond=0)
+        unit = 10 ** max(0, 6 - (type_.fraction_digits or 0))
+        return lambda value: value and value.replace(microsecond=value.microsecond // unit * unit)
     names = type_.get_field_names()
     return _nested(type_, [to_column(each) for each in type_.parts], lambda values: dict(zip(names, values, strict=True)))
 
