@@ -105,6 +105,22 @@ env.to_data_stream(env.sql_query("SELECT ARRAY[TIMESTAMP '2020-01-02 03:04:05.12
     assert ["only microseconds" in each for each in done.stderr.split("exact so far")] == [False, True]
 
 
+def test_get_schema_shows_computed_columns_the_watermark_and_the_key():
+    source = """
+env.execute_sql('''CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, ts TIMESTAMP(3), n AS id + 1 COMMENT 'x AS y',
+                   WATERMARK FOR ts AS ts - INTERVAL '5' SECOND) WITH ('connector' = 'datagen')''')
+print(env.from_path("t").get_schema(), end="")
+"""
+    assert run(source).stdout.splitlines() == [
+        "root",
+        " |-- id: INT NOT NULL",
+        " |-- ts: TIMESTAMP(3) *ROWTIME*",
+        " |-- n: INT NOT NULL AS `id` + 1",
+        " |-- WATERMARK FOR ts: TIMESTAMP(3) AS `ts` - INTERVAL '5' SECOND",
+        " |-- CONSTRAINT PK_id PRIMARY KEY (id)",
+    ]
+
+
 def test_deduplication_and_plans_have_a_notice():
     source = """
 env.execute_sql("CREATE TABLE t (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen', 'number-of-rows' = '1')")

@@ -10,7 +10,7 @@ from weir._flink.datastream.graph import Kind, Node, SinkTable, SourceTable
 from weir._flink.datastream.runtime.operators import Map
 from weir._flink.datastream.streams import DataStream
 from weir._flink.datastream.windows import NO_TIME
-from weir._flink.table.schema import DeclaredColumn, Schema
+from weir._flink.table.schema import DeclaredColumn, Details, Schema
 from weir._flink.table.table import Table
 from weir._sql import quoting
 from weir._udf.flink_values import Row, RowKind
@@ -30,24 +30,6 @@ _WATERMARK = re.compile(
     re.IGNORECASE | re.VERBOSE,
 )
 _SOURCE_WATERMARK = "SOURCE_WATERMARK()"
-
-
-class _DeclaredTable(Table):
-    """Its schema shows how it was declared."""
-
-    _declared = Schema()
-
-    def print_schema(self) -> None:
-        lines = {name: f"{quoting.name(name)} {text}" for name, text in self.get_resolved_schema()._texts().items()}
-        for each in self._declared._columns:
-            key = f" FROM {quoting.text(each.metadata_key)}" if each.metadata_key else ""
-            lines[each.name] += f" AS {each.sql}" if each.kind == "computed" else f" METADATA{key}{' VIRTUAL' * each.is_virtual}"
-        listed = list(lines.values())
-        if watermark := self._declared._watermark:
-            listed.append(f"WATERMARK FOR {quoting.name(watermark[0])}: {self._columns[watermark[0]].sql} AS {watermark[1]}")
-        if names := self._declared._primary_key:
-            listed.append(f"CONSTRAINT {quoting.name('_'.join(['PK', *names]))} PRIMARY KEY ({quoting.names(names)}) NOT ENFORCED")
-        print("(\n  " + ",\n  ".join(listed) + "\n)", flush=True)
 
 
 def _physical_types(type_: TypeInformation, precision: int) -> dict[str, str]:
@@ -134,8 +116,9 @@ def _table_with_schema(t_env: Any, stream: DataStream, schema: Schema, changelog
         )
     elif key:
         query = f"SELECT * FROM WITH_PRIMARY_KEY(TABLE ({query}){key})"
-    table = _DeclaredTable(t_env._session, f"SELECT {quoting.names(each.name for each in columns)} FROM ({query})")
-    table._declared = schema if len(columns) > len(schema._columns) else Schema()  # otherwise Flink projects the table
+    table = Table(t_env._session, f"SELECT {quoting.names(each.name for each in columns)} FROM ({query})")
+    if len(columns) > len(schema._columns):  # otherwise Flink projects the table
+        table._details = Details.of_schema(schema)
     return table
 
 

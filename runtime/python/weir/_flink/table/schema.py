@@ -2,7 +2,7 @@
 
 import dataclasses
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Container, Iterable, Mapping
 from typing import Any, NamedTuple, Self
 
 from weir import _engine
@@ -22,6 +22,13 @@ class DeclaredColumn(NamedTuple):
     sql: Any  # the type; for a computed column its SQL, or an Expression
     metadata_key: str | None = None
     is_virtual: bool = False
+
+    def origin(self) -> str:
+        """The clause of a computed column or a metadata column, with a space before it."""
+        if self.kind == "metadata":
+            key = f" FROM {quoting.text(self.metadata_key)}" if self.metadata_key else ""
+            return f" METADATA{key}{' VIRTUAL' * self.is_virtual}"
+        return f" AS {self.sql}" if self.kind == "computed" else ""
 
 
 @dataclasses.dataclass
@@ -99,11 +106,7 @@ class Schema(Api):
 
     def _elements(self) -> list[str]:
         """The list of CREATE TABLE, for the result of _in_sql()."""
-        elements = []
-        for each in self._columns:
-            key = f" FROM {quoting.text(each.metadata_key)}" if each.metadata_key else ""
-            extras = f" METADATA{key}{' VIRTUAL' if each.is_virtual else ''}" if each.kind == "metadata" else ""
-            elements.append(f"{quoting.name(each.name)} {'AS ' if each.kind == 'computed' else ''}{each.sql}{extras}")
+        elements = [quoting.name(each.name) + ("" if each.kind == "computed" else f" {each.sql}") + each.origin() for each in self._columns]
         if self._watermark:
             elements.append(f"WATERMARK FOR {quoting.name(self._watermark[0])} AS {self._watermark[1]}")
         return elements + [f"PRIMARY KEY ({quoting.names(self._primary_key)}) NOT ENFORCED"] * bool(self._primary_key)
@@ -199,7 +202,45 @@ class TableDescriptor(Api):
         session.define(f"{head} ({', '.join(schema._in_sql(session)._elements())}){comment}{partitions} WITH ({options})")
 
 
-_DETAILS = re.compile(r"(`[^`]+`)(?:( AS .*)|[^']*?( METADATA\b.*| COMMENT '.*))")  # what follows the type of a column
+_COLUMN = re.compile(r"(?P<name>`[^`]+`)(?P<declaration>.*?)(?P<comment> COMMENT '(?:[^']|'')*')?")
+_ORIGIN = re.compile(r"^ AS .*| METADATA\b.*")
+
+
+@dataclasses.dataclass
+class Details:
+    """What a table's declaration says besides the names and types of its columns."""
+
+    origins: dict[str, str] = dataclasses.field(default_factory=dict)  # see DeclaredColumn.origin()
+    comments: dict[str, str] = dataclasses.field(default_factory=dict)  # likewise the whole clauses
+    watermark: tuple[str, str] | None = None
+    primary_key: tuple[str, ...] = ()
+
+    @staticmethod
+    def of_schema(schema: Schema) -> "Details":
+        return Details({each.name: each.origin() for each in schema._columns}, {}, schema._watermark, schema._primary_key)
+
+    @staticmethod
+    def of_statement(shown: str, columns: Container[str]) -> "Details":
+        """Reads the result of SHOW CREATE TABLE, which has a line for each element."""
+        details = Details()
+        for line in shown.partition("\n)")[0].splitlines()[1:]:
+            element = _with_backticks(line.strip().removesuffix(","), columns)
+            if found := re.fullmatch(r"WATERMARK FOR (`.+?`) AS (.*)", element):
+                details.watermark = unquoted(found[1]), found[2]
+            elif found := re.fullmatch(r"PRIMARY KEY \((.*)\) NOT ENFORCED", element):
+                details.primary_key = tuple(map(unquoted, found[1].split(", ")))
+            elif found := _COLUMN.fullmatch(element):
+                name, origin = unquoted(found["name"]), _ORIGIN.search(found["declaration"])
+                details.origins[name], details.comments[name] = origin[0] if origin else "", found["comment"] or ""
+        return details
+
+
+def _with_backticks(sql: str, columns: Container[str]) -> str:
+    """Flink quotes the names of columns."""
+    for token in reversed(tokens.tokens(sql)):
+        if token[0] in columns and not sql.startswith("(", token.end()):
+            sql = sql[: token.start()] + quoting.name(token[0]) + sql[token.end() :]
+    return sql
 
 
 class TableSchema(Api):
@@ -208,6 +249,7 @@ class TableSchema(Api):
     def __init__(self, field_names: Iterable[str] = (), data_types: Iterable[types.DataType] = ()) -> None:
         self._types = dict(zip(field_names, data_types, strict=True))
         self._times: dict[str, str] = {}
+        self._details = Details()
 
     @staticmethod
     def _of(planned: _engine.Planned, class_: Any = None) -> Any:
@@ -242,8 +284,22 @@ class TableSchema(Api):
     def __hash__(self) -> int:
         return hash(tuple(self._types))
 
+    def _lines(self, *, is_resolved: bool) -> list[str]:
+        quote: Callable[[str], str] = quoting.name if is_resolved else str
+        details, lines = self._details, []
+        for name, text in self._texts().items():
+            text += details.origins.get(name, "")
+            lines.append(f"{quote(name)} {text}{details.comments.get(name, '')}" if is_resolved else f"{name}: {text}")
+        if details.watermark:
+            name, expression = details.watermark
+            lines.append(f"WATERMARK FOR {quote(name)}: {self._types[name].sql} AS {expression}")
+        if key := details.primary_key:
+            constraint = f"CONSTRAINT {quote('_'.join(['PK', *key]))} PRIMARY KEY ({', '.join(map(quote, key))})"
+            lines.append(constraint + " NOT ENFORCED" * is_resolved)
+        return lines
+
     def __repr__(self) -> str:
-        return "root\n" + "".join(f" |-- {name}: {text}\n" for name, text in self._texts().items())
+        return "root\n" + "".join(f" |-- {line}\n" for line in self._lines(is_resolved=False))
 
 
 class ResolvedSchema(TableSchema):
@@ -251,25 +307,5 @@ class ResolvedSchema(TableSchema):
     get_column_count = TableSchema.get_field_count
     to_physical_row_data_type = to_source_row_data_type = to_sink_row_data_type = TableSchema.to_row_data_type
 
-    _declaration = ""  # the table's result of SHOW CREATE TABLE, which has a line for each element
-
-    def _quoted(self, sql: str) -> str:
-        """Flink puts the names of columns in backticks."""
-        for token in reversed(tokens.tokens(sql)):
-            if token[0] in self._types and not sql.startswith("(", token.end()):
-                sql = sql[: token.start()] + quoting.name(token[0]) + sql[token.end() :]
-        return sql
-
     def __repr__(self) -> str:
-        columns = {name: f"{quoting.name(name)} {text}" for name, text in self._texts().items()}
-        constraints: list[str] = []
-        for line in self._declaration.partition("\n)")[0].splitlines()[1:]:
-            element = self._quoted(line.strip().removesuffix(","))
-            if found := re.fullmatch(r"WATERMARK FOR (`.+?`) (AS .*)", element):
-                constraints.insert(0, f"WATERMARK FOR {found[1]}: {self._types[unquoted(found[1])].sql} {found[2]}")
-            elif found := re.fullmatch(r"PRIMARY KEY \((.*)\) NOT ENFORCED", element):
-                name = "_".join(["PK", *map(unquoted, found[1].split(", "))])
-                constraints.append(f"CONSTRAINT {quoting.name(name)} {element}")
-            elif found := _DETAILS.fullmatch(element):
-                columns[unquoted(found[1])] += found[2] or found[3]
-        return "(\n" + ",\n".join(f"  {each}" for each in (*columns.values(), *constraints)) + "\n)"
+        return "(\n" + ",\n".join(f"  {line}" for line in self._lines(is_resolved=True)) + "\n)"

@@ -9,7 +9,7 @@ from weir._flink.api import Api
 from weir._flink.table.expression import Expression, Node, nodes_of
 from weir._flink.table.functions import FunctionWrapper
 from weir._flink.table.results import QueryResult, TableResult, data_frame
-from weir._flink.table.schema import ResolvedSchema, TableDescriptor, TableSchema
+from weir._flink.table.schema import Details, ResolvedSchema, TableDescriptor, TableSchema
 from weir._flink.table.scope import Scope, select_list
 from weir._flink.table.session import Session, hidden_name
 from weir._flink.table.statement_set import StatementSet
@@ -52,6 +52,7 @@ class Table(Api):
         self._open_join: tuple[str, Scope] | None = None  # a join up to its ON, since its condition may follow in where()
         self._name = ""
         self._declared_as = ""  # the path, if it is the result of from_path()
+        self._details = Details()  # if it is a stream with a schema
 
     @property
     def _needs(self) -> Needs:
@@ -270,15 +271,19 @@ class Table(Api):
     def flat_aggregate(self, func: Any) -> "AggregatedTable":
         return GroupedTable(self, []).flat_aggregate(func)
 
-    def get_schema(self) -> Any:
-        return TableSchema._of(self._planned)
-
-    def get_resolved_schema(self) -> Any:
-        schema = TableSchema._of(self._planned, ResolvedSchema)
+    def _schema(self, class_: type[TableSchema]) -> Any:
+        schema = TableSchema._of(self._planned, class_)
+        schema._details = self._details
         if self._declared_as:
             with contextlib.suppress(PipelineError):  # it is a view
-                schema._declaration = self._session.plan(f"SHOW CREATE TABLE {self._declared_as}").printed
+                schema._details = Details.of_statement(self._session.plan(f"SHOW CREATE TABLE {self._declared_as}").printed, self._columns)
         return schema
+
+    def get_schema(self) -> Any:
+        return self._schema(TableSchema)
+
+    def get_resolved_schema(self) -> Any:
+        return self._schema(ResolvedSchema)
 
     def print_schema(self) -> None:
         print(self.get_resolved_schema(), flush=True)
