@@ -240,7 +240,7 @@ if(WEIR_BUILD_TESTS)
   # SQL's tests are scripts, one entry for each folder of them, and programs that run the binary.
   add_custom_target(sql DEPENDS weir visits_bundle sql_ledger sql_ledger_bundle)
   if(WEIR_BUILD_EXAMPLES)
-    add_dependencies(sql word_count_bundle monitoring_bundle price_functions trade_service)
+    add_dependencies(sql word_count_bundle monitoring_bundle flights_bundle price_functions trade_service)
   endif()
   if(TARGET http_contract_bundle)
     add_dependencies(sql http_contract_bundle)

@@ -30,7 +30,7 @@ def with_previous_release(part: Part) -> Part:
     quoted = shlex.quote(str(folder))
     prepare = (
         f"mkdir -p {quoted} && git archive {PREVIOUS_RELEASE} | tar -x -C {quoted}",  # with the commit's time, so a build stays up to date
-        f"cd {quoted} && bash deploy/setup package && bash deploy/build --quick --without-tests weir monitoring_bundle",
+        f"cd {quoted} && bash deploy/setup package && bash deploy/build --quick --without-tests weir monitoring_bundle flights_bundle",
     )
     return replace(part, prepare=prepare, environment={"WEIR_PREVIOUS": str(folder / "build-quick/bin/weir")})
 

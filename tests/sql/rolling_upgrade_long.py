@@ -1,11 +1,16 @@
 #!/usr/bin/env python3
 """A cluster of the previous release, whose binary is in WEIR_PREVIOUS, is upgraded node by node while jobs run."""
 
+import csv
+import datetime
 import json
 import os
+import re
 import sqlite3
 import subprocess
+import sys
 import unittest
+from collections import Counter, defaultdict
 from pathlib import Path
 from unittest import mock
 
@@ -14,6 +19,7 @@ from backfills import BackfillTest
 from run import SECONDS
 from servers import PASSWORD, Database
 from shop import TOTALS
+from wheels import python_environment
 
 PREVIOUS = os.environ.get("WEIR_PREVIOUS", "")
 CURRENT = harness.WEIR
@@ -27,10 +33,30 @@ REPLANNED = [
     "SELECT a.k, COUNT(*) FROM t a JOIN t b ON a.k = b.k AND a.x < b.x GROUP BY a.k",
     "SELECT x, COUNT(DISTINCT k) FROM t GROUP BY x",
 ]
+RUNNING_TOTALS = """
+import weir
+from steps import step
+
+@weir.row(x=int, total=int)
+class Total:
+    total = weir.Value(int, 0)
+
+    def process(self, row, context):
+        self.total += step(row.x)
+        yield row.x, self.total
+
+numbers = weir.source("numbers", weir.JsonFile("numbers", k=int, x=int).with_options({"source.monitor-interval": "100 ms"}))
+totals = weir.JsonFile("totals").with_options({"sink.rolling-policy.rollover-interval": "50 ms"})
+weir.main(numbers.key_by("k").process("total", Total).sink("totals", totals))
+"""
 
 
 def previous_release():
     return mock.patch.object(harness, "WEIR", PREVIOUS)
+
+
+def bundle_of(binary, name):
+    return Path(binary).resolve().parents[1] / f"lib/jobs/{name}.so"
 
 
 @unittest.skipUnless(PREVIOUS, "needs the binary of the previous release in WEIR_PREVIOUS")
@@ -63,7 +89,7 @@ class UpgradeTest(BackfillTest):
 
 class Bundles(UpgradeTest):
     def test_a_bundle_is_named_beforehand_and_continues_when_it_is_rebuilt(self):
-        old, new = (Path(binary).resolve().parents[1] / "lib/jobs/monitoring.so" for binary in (PREVIOUS, CURRENT))
+        old, new = bundle_of(PREVIOUS, "monitoring"), bundle_of(CURRENT, "monitoring")
         if not old.exists():
             self.skipTest("the previous release was built without monitoring_bundle")
         output = self.folder / "windows.csv"
@@ -251,6 +277,140 @@ class KeyedSinks(UpgradeTest):
             self.upgrade_node(number)
         self.weir("start", "job")
         self.finish_at_full_speed()
+
+
+class WholeCluster(UpgradeTest):
+    """Follows the steps of operations/upgrading.md. The previous binary must be in a build directory of its source tree."""
+
+    BY_KEY = "SELECT k, SUM(x) AS total FROM t GROUP BY k"
+    BY_REST = "SELECT MOD(k, 3) AS rest, SUM(total) AS total FROM by_key GROUP BY MOD(k, 3)"
+
+    def setUp(self):
+        super().setUp()
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        self.database = Database()
+        self.database.run("CREATE TABLE t (id int PRIMARY KEY, k int, x int); ALTER TABLE t REPLICA IDENTITY FULL")
+        self.numbers = 0
+        for name in ("numbers", "totals"):
+            (self.folder / name).mkdir()
+
+    def use_python_package_of(self, source_tree, binary):
+        """For the nodes and commands that start from now on."""
+        variables = python_environment(binary)
+        libraries = variables["PYTHONPATH"].partition(os.pathsep)[2]
+        self.environment.update(variables, WEIR_PYTHON=sys.executable, PYTHONPATH=f"{source_tree}/runtime/python{os.pathsep}{libraries}")
+
+    def add_input(self):
+        """Most rows are never changed again, so a later change does not make up for a lost one."""
+        added = range(self.numbers, self.numbers + 50)
+        changed, deleted = (self.chance.randrange(added.stop) for _ in range(2))
+        self.database.run(f"""INSERT INTO t SELECT id, id % 17, id + 1 FROM generate_series({added[0]}, {added[-1]}) AS id;
+                              UPDATE t SET k = k + 1, x = x + 1 WHERE id = {changed}; DELETE FROM t WHERE id = {deleted}""")
+        self.append("numbers/1.json", [{"k": x % 17, "x": x} for x in added])
+        self.numbers = added.stop
+
+    def captured_table(self, slot):
+        options = self.database.capture_options("t").replace("'slot.name' = 't'", f"'slot.name' = '{slot}'")
+        return f"CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, k INT, x INT) WITH ({options});"
+
+    def submit_cdc_job(self):
+        copy, sums = "copied (id INT PRIMARY KEY{}, k INT, x INT)", "sums (k INT PRIMARY KEY{}, total INT)"
+        self.tables = self.captured_table("job")
+        for table in (copy, sums):
+            self.database.run(f"CREATE TABLE {table.format('')}")
+            self.tables += f"CREATE TABLE {table.format(' NOT ENFORCED')} WITH ({self.database.options(table.split()[0])});"
+        inserts = f"INSERT INTO copied SELECT * FROM t; INSERT INTO sums {self.BY_KEY};"
+        self.submit(f"EXECUTE STATEMENT SET BEGIN {inserts} END;", "--parallelism", "2")
+
+    def store_views(self):
+        self.weir("query", self.captured_table("views"))
+        self.weir("query", f"CREATE MATERIALIZED VIEW by_key AS {self.BY_KEY}")
+        self.weir("query", f"CREATE MATERIALIZED VIEW by_rest AS {self.BY_REST}")
+
+    def submit_python_job(self):
+        (self.folder / "project").mkdir()
+        (self.folder / "project/totals.py").write_text(RUNNING_TOTALS)
+        (self.folder / "project/steps.py").write_text("def step(x): return 2 * x")
+        self.weir("submit", "project/totals.py", "--parallelism", "2")
+
+    def submit_bundle(self):
+        """Returns the expected report. At this rate, the flights last for half an hour."""
+        flights, delays = [], defaultdict(list)
+        for n in range(180_000):
+            at, airport, delay = datetime.datetime(2001, 1, 1) + datetime.timedelta(minutes=15 * n), f"A{n % 7}", self.chance.randrange(99)
+            flights.append((f"{at.isoformat()}Z", airport, "B", delay, 1))
+            delays[str(at.date() + datetime.timedelta(days=1)), airport].append(delay)
+        self.append("flights.csv", [("departure", "origin", "destination", "delay_minutes", "distance_miles"), *flights])
+        self.append("airports.csv", [("iata", "name", "city", "state"), *((f"A{n}", f"Airport A{n}", "C", "S") for n in range(7))])
+        files = {"input": "flights.csv", "airports": "airports.csv", "output": "report.csv"}
+        options = [f"--set={option}={self.folder / file}" for option, file in files.items()]
+        self.weir("submit", bundle_of(PREVIOUS, "flights"), *options, "--set=rate=100", "--parallelism", "2")
+        return [(day, f"Airport {airport}", sum(each) / len(each), len(each)) for (day, airport), each in delays.items()]
+
+    def report(self):
+        file = self.folder / "report.csv"
+        rows = csv.DictReader(file.read_text().split("\n")[:-1] if file.exists() else [])
+        return Counter((row["day_end"][:10], row["name"], float(row["mean_delay"]), int(row["departures"])) for row in rows)
+
+    def totals(self):
+        return Counter((row["k"], row["x"], row["total"]) for row in map(json.loads, self.lines_of("totals")))
+
+    def selected(self, query):
+        return Counter(tuple(map(int, row.split("|"))) for row in self.database.run(query))
+
+    def await_progress(self):
+        def total_of(view):
+            rows = self.view(view)
+            return sum(total for _, total in rows) if isinstance(rows, Counter) else 0
+
+        def await_growth(measure, what):
+            self.wait_until(measure, what)
+            before = measure()
+            self.wait_until(lambda: measure() > before, what)
+
+        await_growth(lambda: self.selected("TABLE copied").total(), "more rows of the CDC job")
+        await_growth(lambda: total_of("by_rest"), "more rows of the views")
+        await_growth(lambda: self.totals().total(), "more rows of the Python job")
+        await_growth(lambda: self.report().total(), "more rows of the bundle")
+
+    def test_a_cdc_job_stored_views_a_python_job_and_a_bundle_lose_no_row(self):
+        self.add_input()
+        with self.repeating(self.add_input, 0.1):
+            self.use_python_package_of(Path(PREVIOUS).resolve().parents[2], PREVIOUS)
+            with previous_release():
+                old_version = self.weir("version").split()[1]
+                self.start_nodes(3, "--slots", "8")
+                self.submit_cdc_job()
+                self.store_views()
+                self.submit_python_job()
+                report = self.submit_bundle()
+            self.await_progress()
+
+            version, rebuilt = self.weir("version").split()[1], bundle_of(CURRENT, "flights")
+            to_rebuild = "".join(self.weir("node", "--data", f"n{number}", "--check-bundles", status=None) for number in range(3))
+            self.assertEqual("flights" in to_rebuild, version != old_version, to_rebuild)
+            for number in (1, 0, 2):
+                if number == 2:
+                    self.weir("upgrade", "flights", rebuilt, "--node", self.environment["WEIR_NODE"].split(",")[1])
+                    self.await_progress()
+                self.upgrade_node(number)
+                self.assertRegex(self.weir("nodes"), rf"\bn{number} +up .* {re.escape(version)}\b")
+                self.await_progress()
+
+            # pip installs the Python package, so the nodes have kept the previous one so far.
+            self.use_python_package_of(Path(__file__).resolve().parents[2], CURRENT)
+            for number in range(3):
+                self.upgrade_node(number)
+            self.await_progress()
+
+        self.expect(lambda: self.selected("TABLE copied"), self.selected("TABLE t"))
+        self.expect(lambda: self.selected("TABLE sums"), self.selected(self.BY_KEY))
+        self.expect_view("by_key", self.selected(self.BY_KEY))
+        self.expect_view("by_rest", self.selected(f"WITH by_key AS ({self.BY_KEY}) {self.BY_REST}"))
+        self.expect(self.totals, [(x % 17, x, 2 * sum(range(x % 17, x + 1, 17))) for x in range(self.numbers)])
+        self.weir("upgrade", "flights", rebuilt, "--set=rate=0", "--detach")
+        self.wait_until(lambda: self.job("flights")["status"] == "finished", "the end of the flights")
+        self.assertEqual(self.report(), Counter(report))
 
 
 if __name__ == "__main__":
