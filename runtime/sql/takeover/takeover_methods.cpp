@@ -146,7 +146,7 @@ std::string unqualified_name_of(const rows::ConnectedTable& table) {
     std::string name = ascii::lowercase(locators.at(key));
     std::erase_if(name, [](char c) { return c == '"' || c == '`'; });
     name.erase(name.find_last_not_of('/') + 1);
-    return name.substr(name.find_last_of("./") + 1);
+    return name.substr(name.rfind(key.ends_with("path") ? '/' : '.') + 1);
   }
   return ascii::lowercase(table.spec().name);
 }
