@@ -49,6 +49,10 @@ class FromKafka(TakeoverTest):
         self.expect(lambda: self.messages("copies"), numbers(30, 60))
         again = ("INSERT INTO copies SELECT id FROM sales", savepoint, "--dry-run")
         self.wait_until(lambda: "so a job has continued since" in self.take_over(*again, status=None), "the refusal of a second takeover")
+        self.kill_workers(self.nodes[0])
+        self.kill(self.nodes[0])
+        later = self.savepoint((sales, sales.send(30)))
+        self.assertRegex(self.take_over(again[0], later, "--dry-run"), r"group of table 'sales' is \d+ messages behind the savepoint")
 
     def test_muted_sinks_get_exactly_the_later_results_and_the_job_is_ordinary_afterwards(self):
         sales, others = self.topic(), self.topic("others")

@@ -37,7 +37,9 @@ std::vector<std::string> match_savepoint(const FlinkSavepoint& savepoint, const 
     if (!options.has(kPrefix)) continue;
     const std::string prefix = options.required(kPrefix);
     unclaimed.erase(prefix);
-    if (options.is("sink.delivery-guarantee", "exactly-once") && !savepoint.transaction_prefixes.contains(prefix))
+    const bool is_transactional =
+        is_topic_connector(sink->table().table.connected.connector()) && options.is("sink.delivery-guarantee", "exactly-once");
+    if (is_transactional && !savepoint.transaction_prefixes.contains(prefix))
       warn("it lacks the transactional ID prefix of " + title_of(*sink));
   }
   for (const std::string& prefix : unclaimed) require("no sink of the script has its transactional ID prefix '" + prefix + "'");

@@ -1,4 +1,4 @@
-// A savepoint does not name its job, and the offsets of another job would skip or repeat rows. This compares what it does hold with the plan.
+// A savepoint does not name its job, and the offsets of another job would skip or repeat rows. This compares its contents with the plan.
 #pragma once
 
 #include <weir/sql/flink_savepoint.hpp>
