@@ -121,6 +121,15 @@ print(env.from_path("t").get_schema(), end="")
     ]
 
 
+def test_a_limit_that_ends_an_endless_query_has_a_notice():
+    source = """
+env.execute_sql("CREATE TABLE endless (n BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '50')")
+for table in numbers, env.from_path("endless"):
+    print(len(list(table.limit(1).execute().collect())), "collected", file=sys.stderr)
+"""
+    assert ["its LIMIT" in each for each in run(source).stderr.split("1 collected")] == [False, True, False]
+
+
 def test_deduplication_and_plans_have_a_notice():
     source = """
 env.execute_sql("CREATE TABLE t (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen', 'number-of-rows' = '1')")

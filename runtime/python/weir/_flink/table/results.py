@@ -97,10 +97,12 @@ class QueryResult(TableResult):
         self._zone = _zone_named(jobs.time_zone_of(self._settings))
         updates = self._updates()
         # PyFlink's aggregates take up to 100,000 rows at once, so a small input has only final rows.
-        self._at_end = updates and session.aggregates_in_python(query) and self._is_bounded()
+        self._at_end = updates and session.aggregates_in_python(query) and session.is_bounded(query)
         self._is_updating = updates and not self._at_end
         if self._is_updating:
             session.notice_other_steps(query, self._planned.columns)
+        else:
+            session.notice_end_at_limit(query)
         self._status = JobStatus.RUNNING
         self._changes = self._read()
         self._first: list[tuple[RowKind, Sequence[Any]]] = []
@@ -113,13 +115,6 @@ class QueryResult(TableResult):
                 raise
             return True
         return False
-
-    def _is_bounded(self) -> bool:
-        try:
-            self._session.plan_result(self._query, self._planned.columns, at_end=True)
-        except PipelineError:
-            return False
-        return True
 
     def _read(self) -> Generator[tuple[RowKind, Sequence[Any]], None, None]:
         query = self._query

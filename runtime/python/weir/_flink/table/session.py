@@ -14,7 +14,7 @@ from weir._flink import jobs
 from weir._flink.api import notice, unsupported
 from weir._sql import quoting, tokens
 from weir._sql.script import HIDDEN, Definition, Needs, merged
-from weir.column_types import Columns
+from weir.column_types import Columns, type_of
 from weir.errors import PipelineError
 
 _numbers = itertools.count(1)  # shared by all sessions, whose jobs may be submitted as one script
@@ -147,6 +147,18 @@ class Session:
             self.plan_result(query, columns, at_end=False)
         except PipelineError:
             notice("the changes of an updating result can take other steps than in Flink, and tied rows can be ranked in another order")
+
+    def is_bounded(self, query: str) -> bool:
+        """Whether its sources end by themselves. The planner checks that only for an updating result, such as a count."""
+        try:
+            self.plan_result(f"SELECT COUNT(*) FROM ({query})", {"count": type_of(int)}, at_end=True)
+        except PipelineError:
+            return False
+        return True
+
+    def notice_end_at_limit(self, query: str) -> None:
+        if {"LIMIT", "FETCH"} & set(map(str.upper, self._reached(query))) and not self.is_bounded(query):
+            notice("a query over unbounded input can end when its LIMIT is reached, whereas in Flink it may wait forever")
 
     def target_of(self, insert: str) -> str:
         return ".".join(self.qualified(_path_in(insert, _BEFORE_TARGET)))
