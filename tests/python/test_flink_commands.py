@@ -130,6 +130,23 @@ for table in numbers, env.from_path("endless"):
     assert ["its LIMIT" in each for each in run(source).stderr.split("1 collected")] == [False, True, False]
 
 
+def test_a_builder_that_is_used_again_does_not_change_what_it_has_built():
+    write("rows.csv", "a;b,c\n")
+    source = """
+from pyflink.common import WatermarkStrategy
+from pyflink.datastream import StreamExecutionEnvironment
+from pyflink.datastream.connectors.file_system import FileSource
+from pyflink.datastream.formats.csv import CsvReaderFormat, CsvSchema
+builder = CsvSchema.builder().add_string_column("x").add_string_column("y")
+for schema in [builder.set_column_separator(each).build() for each in ";,"]:
+    files = FileSource.for_record_stream_format(CsvReaderFormat.for_schema(schema), "rows.csv").build()
+    stream = StreamExecutionEnvironment.get_execution_environment().from_source(files, WatermarkStrategy.no_watermarks(), "rows")
+    print(*next(stream.execute_and_collect()))
+"""
+    done = run(source)
+    assert done.stdout == "a b,c\na;b c\n", done.stderr
+
+
 def test_deduplication_and_plans_have_a_notice():
     source = """
 env.execute_sql("CREATE TABLE t (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen', 'number-of-rows' = '1')")

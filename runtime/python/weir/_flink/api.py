@@ -4,7 +4,7 @@ import opcode
 import sys
 import types
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Self
 
 from weir.errors import PipelineError
 
@@ -70,6 +70,15 @@ class Api(metaclass=_ApiClass):
             return self
 
         return ignore
+
+
+class OwnBuilder(Api):
+    """A class that is also its builder. A program may use a builder again, which must not change what it has built."""
+
+    def build(self) -> Self:
+        built = type(self).__new__(type(self))
+        vars(built).update({name: value.copy() if isinstance(value, list | dict) else value for name, value in vars(self).items()})
+        return built
 
 
 class _StandIn(type):

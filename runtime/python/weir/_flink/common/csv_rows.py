@@ -3,7 +3,8 @@
 import itertools
 from typing import Any, Self
 
-from weir._flink.api import Api, unsupported
+from weir._flink.api import OwnBuilder, unsupported
+from weir._flink.common import configuration
 from weir._flink.common.java_values import Text, decimal_text, text_of
 from weir._flink.common.serialization import DeserializationSchema, Format, SerializationSchema, require_type
 from weir._flink.common.typeinfo import BYTES, TypeInformation
@@ -12,7 +13,7 @@ _UNQUOTED = ("Boolean", "Byte", "Short", "Integer", "Long", "Float", "Double")
 _LONGEST_UNQUOTED = 24  # characters; Flink's CSV writer does not inspect longer strings
 
 
-class CsvDialect(Api):
+class CsvDialect(OwnBuilder):
     def __init__(self, type_info: Any = None) -> None:
         self._type, self._options = type_info, {"format": "csv"}
 
@@ -22,11 +23,8 @@ class CsvDialect(Api):
 
     builder = Builder
 
-    def build(self) -> Self:
-        return self
-
     def _set(self, name: str, value: object) -> Self:
-        self._options[f"csv.{name}"] = str(value).lower() if isinstance(value, bool) else str(value)
+        self._options[f"csv.{name}"] = configuration.text_of(value)
         return self
 
     def set_field_delimiter(self, delimiter: str) -> Self:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Any, Self
 
-from weir._flink.api import unsupported
+from weir._flink.api import OwnBuilder, unsupported
 from weir._flink.common.coders import typed_row
 from weir._flink.common.java_values import decimal_text, double_text, fraction_text, in_hash_order, text_of, to_float32
 from weir._flink.common.serialization import DeserializationSchema, Format, SerializationSchema, require_type
@@ -122,9 +122,7 @@ def _writer(type_: TypeInformation) -> Callable[[Any], str]:
     return lambda value: "null" if value is None else write(value)
 
 
-class JsonRowDeserializationSchema(DeserializationSchema):
-    """It is its own builder."""
-
+class JsonRowDeserializationSchema(DeserializationSchema, OwnBuilder):
     _alternatives = {"json_schema": "pass the row's type to type_info()"}  # noqa: RUF012
     _type = PICKLED
     _requires_fields = _skips_errors = False
@@ -147,9 +145,6 @@ class JsonRowDeserializationSchema(DeserializationSchema):
         self._skips_errors = True
         return self
 
-    def build(self) -> Self:
-        return self
-
     def _reading(self) -> Format:
         read, skips_errors = _reader(self._type, requires_fields=self._requires_fields), self._skips_errors
 
@@ -165,9 +160,7 @@ class JsonRowDeserializationSchema(DeserializationSchema):
         return Format.raw(self._type, decode)
 
 
-class JsonRowSerializationSchema(SerializationSchema):
-    """It is its own builder."""
-
+class JsonRowSerializationSchema(SerializationSchema, OwnBuilder):
     _type = PICKLED
 
     @classmethod
@@ -178,9 +171,6 @@ class JsonRowSerializationSchema(SerializationSchema):
 
     def with_type_info(self, type_info: TypeInformation) -> Self:
         self._type = type_info
-        return self
-
-    def build(self) -> Self:
         return self
 
     def _writing(self, type_: TypeInformation) -> Format:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Container, Iterable, Mapping
 from typing import Any, NamedTuple, Self
 
 from weir import _engine
-from weir._flink.api import Api
+from weir._flink.api import Api, OwnBuilder
 from weir._flink.common.configuration import text_of
 from weir._flink.table import types
 from weir._flink.table.expression import Expression
@@ -32,9 +32,7 @@ class DeclaredColumn(NamedTuple):
 
 
 @dataclasses.dataclass
-class Schema(Api):
-    """It is its own builder."""
-
+class Schema(OwnBuilder):
     _columns: list[DeclaredColumn] = dataclasses.field(default_factory=list)
     _watermark: tuple[str, Any] | None = None  # the column, and SQL or an Expression
     _primary_key: tuple[str, ...] = ()
@@ -42,9 +40,6 @@ class Schema(Api):
     @staticmethod
     def new_builder() -> "Schema":
         return Schema()
-
-    def build(self) -> "Schema":
-        return dataclasses.replace(self, _columns=list(self._columns))
 
     def from_schema(self, unresolved_schema: "Schema") -> Self:
         self._columns += unresolved_schema._columns
@@ -113,9 +108,7 @@ class Schema(Api):
 
 
 @dataclasses.dataclass
-class FormatDescriptor(Api):
-    """It is its own builder."""
-
+class FormatDescriptor(OwnBuilder):
     _format: str
     _options: dict[str, str] = dataclasses.field(default_factory=dict)
 
@@ -127,9 +120,6 @@ class FormatDescriptor(Api):
         self._options[str(key)] = text_of(value)
         return self
 
-    def build(self) -> "FormatDescriptor":
-        return FormatDescriptor(self._format, dict(self._options))
-
     def get_format(self) -> str:
         return self._format
 
@@ -138,9 +128,7 @@ class FormatDescriptor(Api):
 
 
 @dataclasses.dataclass
-class TableDescriptor(Api):
-    """It is its own builder."""
-
+class TableDescriptor(OwnBuilder):
     _options: dict[str, str]
     _schema: Schema | None = None
     _partition_keys: tuple[str, ...] = ()
@@ -173,9 +161,6 @@ class TableDescriptor(Api):
     def comment(self, comment: str) -> Self:
         self._comment = comment
         return self
-
-    def build(self) -> "TableDescriptor":
-        return dataclasses.replace(self, _options=dict(self._options))
 
     def get_schema(self) -> Schema | None:
         return self._schema

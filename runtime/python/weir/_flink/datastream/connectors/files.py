@@ -4,7 +4,7 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, Self
 
-from weir._flink.api import Api, notice, unsupported
+from weir._flink.api import Api, OwnBuilder, notice, unsupported
 from weir._flink.common.java_values import text_of
 from weir._flink.common.serialization import Encoder, Format, charset_of
 from weir._flink.common.time import Duration
@@ -30,9 +30,7 @@ class StreamFormat(Api):
         return source_table(self._format, given, is_bounded="source.monitor-interval" not in options)
 
 
-class FileSource(Source, Api):
-    """It is its own builder."""
-
+class FileSource(Source, OwnBuilder):
     _tuning = ("set_split_assigner",)
 
     def __init__(self, stream_format: StreamFormat, *paths: str) -> None:
@@ -53,9 +51,6 @@ class FileSource(Source, Api):
 
     def process_static_file_set(self) -> Self:
         self._options = {}
-        return self
-
-    def build(self) -> Self:
         return self
 
     def _tables(self) -> list[SourceTable]:
@@ -80,9 +75,7 @@ class RollingPolicy:
         return RollingPolicy({"auto-compaction": "true"})
 
 
-class OutputFileConfig(Api):
-    """It is its own builder."""
-
+class OutputFileConfig(OwnBuilder):
     def __init__(self, part_prefix: str = "part", part_suffix: str = "") -> None:
         pass
 
@@ -90,10 +83,10 @@ class OutputFileConfig(Api):
     def builder() -> "OutputFileConfig":
         return OutputFileConfig()
 
-    def build(self, *name: str, **named: str) -> Self:
+    def with_part_prefix(self, *name: str, **named: str) -> Self:
         return self
 
-    with_part_prefix = with_part_suffix = build
+    with_part_suffix = with_part_prefix
 
 
 class BucketAssigner(Api):
@@ -106,9 +99,7 @@ class BucketAssigner(Api):
         return BucketAssigner()
 
 
-class FileSink(Sink, Api):
-    """It is its own builder."""
-
+class FileSink(Sink, OwnBuilder):
     _tuning = ("with_bucket_check_interval", "enable_compact", "disable_compact")
 
     def __init__(self, base_path: str, writer: Any, policy: RollingPolicy) -> None:
@@ -126,10 +117,10 @@ class FileSink(Sink, Api):
         self._policy = rolling_policy
         return self
 
-    def build(self, *naming: object, **named: object) -> Self:
+    def with_output_file_config(self, *naming: object, **named: object) -> Self:
         return self
 
-    with_output_file_config = with_bucket_assigner = build
+    with_bucket_assigner = with_output_file_config
 
     def _table(self, type_: TypeInformation) -> SinkTable:
         notice(_NAMES)

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any, Self
 
 from weir import _engine
-from weir._flink.api import Api, notice
+from weir._flink.api import Api, OwnBuilder, notice
 from weir._flink.common.typeinfo import TypeInformation
 from weir._flink.datastream import rows
 from weir._flink.datastream.connectors import databases
@@ -30,9 +30,7 @@ _ASSIGNMENT = re.compile(rf"\s*({_NAME})\s*=\s*(?:EXCLUDED\.({_NAME})|VALUES\s*\
 _FROM_REAL: dict[str, Callable[[Any], Any]] = {"DOUBLE": repr, "DECIMAL": "{:.6g}".format}  # PostgreSQL's casts
 
 
-class _ConnectionOptions(Api):
-    """It is its own builder."""
-
+class _ConnectionOptions(OwnBuilder):
     _tuning = ("with_connection_check_timeout_seconds",)
 
     def __init__(self) -> None:
@@ -54,17 +52,12 @@ class _ConnectionOptions(Api):
     def with_password(self, password: str) -> Self:
         return self._set("password", password)
 
-    def build(self) -> Self:
-        return self
-
 
 class JdbcConnectionOptions(_ConnectionOptions):
     JdbcConnectionOptionsBuilder = _ConnectionOptions
 
 
-class JdbcExecutionOptions(Api):
-    """It is its own builder."""
-
+class JdbcExecutionOptions(OwnBuilder):
     _tuning = ("with_batch_size", "with_batch_interval_ms")
     _max_retries = 3
 
@@ -76,9 +69,6 @@ class JdbcExecutionOptions(Api):
 
     def with_max_retries(self, max_retries: int) -> Self:
         self._max_retries = max_retries
-        return self
-
-    def build(self) -> Self:
         return self
 
 

@@ -5,7 +5,7 @@ import enum
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple, Self
 
-from weir._flink.api import Api, unsupported
+from weir._flink.api import Api, OwnBuilder, unsupported
 from weir._flink.common.configuration import text_of
 from weir._flink.common.serialization import DeserializationSchema, SerializationSchema
 from weir._flink.common.typeinfo import TypeInformation
@@ -52,18 +52,13 @@ class KafkaOffsetsInitializer(Api):
         return KafkaOffsetsInitializer("specific-offsets", offset_reset_strategy, specific_offsets=listed)
 
 
-class _Client(Api):
+class _Client(OwnBuilder):
     def __init__(self) -> None:
         self._options = {"connector": "kafka"}
 
     @classmethod
     def builder(cls) -> Self:
         return cls()
-
-    def build(self) -> Self:
-        built = type(self).__new__(type(self))
-        vars(built).update(vars(self), _options=dict(self._options))
-        return built
 
     def _set(self, key: str, value: object) -> Self:
         self._options[key] = text_of(value)
