@@ -152,8 +152,9 @@ struct WorkerReport {
   std::uint64_t newest_checkpoint = 0;   // that it was told to take
   std::string series = {};               // as in WorkerUp
   std::uint64_t generation = 0;          // as in Deploy
+  std::uint32_t workers = 0;             // the number in Deploy; 0: one on each node that has a slot
 };
-WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint, series, generation);
+WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint, series, generation, workers);
 
 struct Figures {
   std::vector<TaskFigures> tasks;

@@ -46,6 +46,35 @@ class RunningScript(ClusterTest):
         self.weir("cancel", "edited")
 
 
+class UnusedSlots(ClusterTest):
+    def nodes_with_tasks(self):
+        return {task["node"] for task in json.loads(self.plain_get("jobs/1/tasks"))["tasks"]}
+
+    def await_checkpoint(self):
+        def newest():
+            return self.job("1").get("newest_checkpoint", {}).get("id", 0)
+
+        before = newest()
+        self.wait_until(lambda: newest() > before, "a checkpoint")
+
+    def test_the_loss_of_a_node_without_tasks_does_not_restart_the_job(self):
+        script = """CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5', 'scan.parallelism' = '${TASKS}');
+            CREATE TABLE hole (n INT) WITH ('connector' = 'blackhole', 'sink.parallelism' = '${TASKS}');
+            INSERT INTO hole SELECT n FROM ticks;"""
+        (self.folder / "ticks.sql").write_text(script)
+        self.start_nodes(3)
+        self.weir("submit", "ticks.sql", "--parallelism", "3", "--set", "TASKS=1")
+        self.await_checkpoint()
+        for tasks in (3, 1):
+            self.weir("upgrade", "1", "--set", f"TASKS={tasks}")
+            self.assertEqual(len(self.nodes_with_tasks()), tasks)
+        idle = [node for node in self.listed_nodes() if node["name"] not in self.nodes_with_tasks()]
+        self.kill(self.nodes[int(next(node for node in idle if not node["leader"])["name"][1:])])
+        self.wait_until(lambda: any(node["status"] == "away" for node in self.listed_nodes()), "the verdict")
+        self.await_checkpoint()
+        self.assertEqual(self.job("1")["restarts"], 0)
+
+
 class Submitting(ClusterTest):
     def test_the_jobs_of_a_script_run_in_turn_with_its_options_and_its_time_zone(self):
         self.start_nodes(1)

@@ -58,7 +58,8 @@ void SimulatedWorker::after(Duration delay, std::function<void(SimulatedWorker&)
 
 void SimulatedWorker::start(const wire::StartWorker& assigned) {
   after(time_.between(1, 60), [assigned](SimulatedWorker& self) {
-    self.shape_ = shape_of(assigned.parallelism);
+    const auto tasks = assigned.options.find("tasks");
+    self.shape_ = shape_of(tasks == assigned.options.end() ? assigned.parallelism : static_cast<std::uint32_t>(std::stoul(tasks->second)));
     self.rows_ = static_cast<std::uint32_t>(std::stoul(assigned.options.at("rows")));
     self.fails_in_ = assigned.options.contains("fails_in") ? std::stoul(assigned.options.at("fails_in")) : 0;
     if (self.fails_in_ == 1) return self.tell_failure(wire::WorkerFailed{"the code is broken", true});
@@ -88,7 +89,7 @@ void SimulatedWorker::on_packet(const message::Packet& packet) {
     for (const Task& one : tasks_) {
       if (one.finished) finished.push_back(one.number);
     }
-    tell(wire::WorkerReport{went_.has_value(), planned_ ? wire::encode(shape_) : "", finished, triggered_});
+    tell(wire::WorkerReport{went_.has_value(), planned_ ? wire::encode(shape_) : "", finished, triggered_, "", 0, static_cast<std::uint32_t>(peers_.size())});
     if (failure_) surroundings_.tell_node(*failure_);
   });
 }

@@ -246,7 +246,7 @@ void ClusterChange::on_gone(ClusterNodeId from, const wire::WorkerGone& gone) {
 }
 
 Duration ClusterChange::waited_for(ClusterNodeId node) const {
-  const bool waits = prepared_ && std::ranges::count(prepared_->slots, node) > 0 && !prepared_->up.contains(node);
+  const bool waits = prepared_ && std::ranges::count(prepared_->workers, node, &AttemptWorker::node) > 0 && !prepared_->up.contains(node);
   return waits ? job_.now() - prepared_->began : Duration(0);
 }
 
@@ -260,6 +260,9 @@ void ClusterChange::on_up(ClusterNodeId from, const wire::WorkerUp& up) {
   const auto shape = wire::decode_job_shape(up.shape);
   if (!shape) return driver_.failed(shape.error().message, ChangeDriver::Cause::Passing, job_.now());
   prepared_->node_of_task = nodes_of_tasks(*shape, prepared_->slots);
+  if (std::ranges::none_of(prepared_->up, differs))
+    job_.dismiss_idle_workers(prepared_->workers, prepared_->attempt, prepared_->node_of_task);
+  std::erase_if(prepared_->up, [&](const auto& one) { return prepared_->workers.on(one.first) == nullptr; });
   driver_.prepared();
 }
 

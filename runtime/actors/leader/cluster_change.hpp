@@ -34,6 +34,8 @@ class ClusterChange final : private ChangeEnvironment {
   bool tries_revival() const { return tried() != 0 && (change_.step.revives || backfills()); }
   /// True if the workers of that attempt were started in advance, and have not taken over yet.
   bool is_prepared(std::uint64_t attempt) const { return prepared_ && prepared_->attempt == attempt; }
+  /// Requires is_prepared().
+  std::size_t prepared_workers() const { return prepared_->workers.size(); }
   /// Returns for how long the change has waited for the node's prepared worker to start, or 0 if it is not waiting.
   Duration waited_for(ClusterNodeId node) const;
   bool switches() const { return driver_.stage() == Stage::Switching; }

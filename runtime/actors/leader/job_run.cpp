@@ -239,6 +239,8 @@ void JobRun::on_node_returned(ClusterNodeId node) {
     if (kill_was_sent) job_.send(node, job_.attempt, wire::KillWorker{});  // the first KillWorker may have been lost
     faults_.on_reconnected(node);
     failed(FailedBy::Environment, {"", "", "the connection to its node broke (" + job_.node_named(node) + ")"});
+  } else if (worker == nullptr && std::ranges::count(job_.live.slots, node) > 0) {
+    job_.send(node, job_.attempt, wire::KillWorker{job_.attempt});  // the dismissal of its idle worker may have been lost
   }
   advance();
 }
@@ -290,7 +292,8 @@ void JobRun::place() {
   }
   slots_.take(*placed);
   job_.workers = AttemptWorkers(*placed);  // from now on, losing one of these nodes fails the attempt
-  if (!change_.is_prepared(job_.attempt)) job_.show(JobPhase::Starting);
+  if (change_.is_prepared(job_.attempt)) job_.workers.keep_first(change_.prepared_workers());
+  else job_.show(JobPhase::Starting);
   const command::BeginAttempt begin{job_.id, job_.attempt, *placed, job_.supervisor.checkpoints().newest_used(), change_.tried()};
   job_.log(begin, [this, attempt = job_.attempt](const Logged& applied) {
     if (attempt != job_.attempt) return;
@@ -327,7 +330,10 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   }
   job_.live.shape = shape;
   shaped_records_ = up.records;
-  if (!job_.workers.all_up() || job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
+  if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
+  const bool was_prepared = job_.generation != job_.attempt;  // then the change has chosen the workers
+  if (is_first && !was_prepared) job_.dismiss_idle_workers(job_.workers, job_.attempt, nodes_of_tasks(shape, job_.live.slots));
+  if (!job_.workers.all_up()) return;
   const CheckpointId newest = job_.record().newest_checkpoint();
   if (!uploads_.is_publishable(newest)) job_.show(JobPhase::Starting, "waiting for the upload of checkpoint " + std::to_string(newest));
   uploads_.when_publishable(newest, [this, shape, attempt = job_.attempt] {

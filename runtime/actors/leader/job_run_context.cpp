@@ -127,6 +127,18 @@ void JobRunContext::spread_bundle(const std::string& bundle) {
   }
 }
 
+void JobRunContext::dismiss_idle_workers(AttemptWorkers& of, std::uint64_t of_attempt, const std::vector<ClusterNodeId>& node_of_task) {
+  if (!environment.all_speak(kProtocolOfUnusedSlots)) return;
+  dismiss_workers(of, of_attempt, std::max<std::size_t>(1, AttemptWorkers(node_of_task).size()));
+}
+
+void JobRunContext::dismiss_workers(AttemptWorkers& of, std::uint64_t of_attempt, std::size_t kept) {
+  for (const AttemptWorker& worker : of) {
+    if (!worker.gone && of.number_on(worker.node) >= kept) send(worker.node, of_attempt, wire::KillWorker{of_attempt});
+  }
+  of.keep_first(kept);
+}
+
 void JobRunContext::on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone) {
   workers.on(from)->gone = true;
   if (gone.expected) return;

@@ -39,7 +39,11 @@ void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::WorkerFailed>(packet, [&](const auto& m) { said(wire::received_failure(m)); });
   message::on<wire::WorkerGone>(packet, [&](const auto& m) {
     job_.on_worker_gone(from, m);
-    give_up("the worker on " + job_.node_named(from) + " ended: " + m.how, wire::received_failure(m).details);
+    const Error why{"the worker on " + job_.node_named(from) + " ended: " + m.how, wire::received_failure(m).details};
+    const ClusterNodeId first = job_.workers.begin()->node;  // it always has tasks
+    const bool may_be_dismissed = m.expected && running_.empty() && from != first && asked_.contains(first);
+    if (may_be_dismissed) absent_.emplace(from, why);
+    else give_up(why.message, why.details);
   });
 }
 
@@ -55,6 +59,10 @@ std::string TakeOver::nodes_missing_from(const std::set<ClusterNodeId>& availabl
 void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   if (given_up_) return;
   if (!report.running) return give_up("the worker on " + job_.node_named(from) + " was not running yet when the leader changed");
+  if (report.workers != 0) job_.dismiss_workers(job_.workers, job_.attempt, report.workers);
+  for (const auto& [node, why] : absent_) {
+    if (job_.workers.on(node) != nullptr) return give_up(why.message, why.details);
+  }
   const JobShape shape = wire::decode_job_shape(report.shape).or_throw();
   WEIR_CHECK(!job_.live.shape || *job_.live.shape == shape, "the workers of an attempt have different plans", from);
   job_.live.shape = shape;

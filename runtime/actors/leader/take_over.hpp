@@ -34,8 +34,9 @@ class TakeOver {
   ProcessingTime deadline_;
   bool given_up_ = false;
   std::set<ClusterNodeId> asked_;
-  std::set<ClusterNodeId> running_;   // nodes whose workers run
-  std::set<std::uint32_t> finished_;  // tasks
+  std::set<ClusterNodeId> running_;        // nodes whose workers run
+  std::set<std::uint32_t> finished_;       // tasks
+  std::map<ClusterNodeId, Error> absent_;  // workers that were missing before a report has told how many the attempt has
   CheckpointId newest_used_ = 0;
 };
 

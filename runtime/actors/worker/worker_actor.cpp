@@ -556,7 +556,8 @@ class Worker {
                                  {finished_.begin(), finished_.end()},
                                  newest_checkpoint_,
                                  series_for(request.protocol),
-                                 generation().number});
+                                 generation().number,
+                                 deploy_ ? static_cast<std::uint32_t>(deploy_->workers.size()) : 0});
     if (failure_) self_->send(options_.node, *failure_);
   }
 

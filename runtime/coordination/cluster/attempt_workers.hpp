@@ -1,5 +1,6 @@
 // The workers of an attempt as its leader knows them: one on each node that has slots of it, from when the nodes are chosen until
-// each is known to be gone. A worker's number is its place among them. A value.
+// each is known to be gone. A worker's number is its place among them. Tasks fill the first slots, so workers without tasks come last.
+// A value.
 #pragma once
 
 #include <algorithm>
@@ -35,6 +36,8 @@ class AttemptWorkers {
   std::uint32_t number_on(ClusterNodeId node) const {
     return static_cast<std::uint32_t>(std::ranges::find(workers_, node, &AttemptWorker::node) - workers_.begin());
   }
+
+  void keep_first(std::size_t count) { workers_.resize(std::min(count, workers_.size())); }
 
   bool all_up() const {
     return std::none_of(workers_.begin(), workers_.end(), [](const AttemptWorker& worker) { return worker.address.empty(); });

@@ -33,6 +33,8 @@ inline constexpr std::uint32_t kProtocolOfUploads = 5;
 inline constexpr std::uint32_t kProtocolOfLanes = 6;
 inline constexpr std::uint32_t kProtocolOfCombiners = 6;
 inline constexpr std::uint32_t kProtocolOfDemand = 6;
+/// The first protocol version in which a leader can take over an attempt that has no workers for its unused slots.
+inline constexpr std::uint32_t kProtocolOfUnusedSlots = 6;
 /// The first protocol version with the links of dataflows (graph/catalog_links.hpp). A cluster that has the entry refuses nodes without it.
 inline constexpr std::uint32_t kProtocolOfDataflows = 6;
 inline constexpr const char* kDataflowsEntry = "dataflows";

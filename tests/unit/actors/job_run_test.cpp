@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <string>
 
+#include <weir/coordination/protocol.hpp>
+
 #include "support/simulated_cluster.hpp"
 
 using namespace weir;
@@ -199,6 +201,25 @@ TEST_CASE("a new leader goes on with an attempt whose workers all run") {
   bench.await_checkpoint();
   CHECK(bench.job().attempt == 1);
   CHECK(bench.outcome().state == State::Finished);
+}
+
+TEST_CASE("a slot without tasks has no worker, and its node matters neither to the job nor to a new leader") {
+  Bench bench{SimulatedCluster({.protocols = kProtocols})};
+  JobSpec spec = SimulatedCluster::spec(3, 0);
+  spec.options["tasks"] = "1";
+  bench.id = bench.cluster.submit(spec);
+  bench.await_checkpoint();
+  const std::vector<ClusterNodeId> slots = bench.job().slots;
+  CHECK(bench.await([&] { return (bench.workers(slots[1]) + bench.workers(slots[2])).empty(); }));
+  for (const ClusterNodeId leader : slots) {
+    bench.elect(leader);
+    bench.await_phase("running");
+    bench.await_checkpoint();
+  }
+  bench.cluster.kill(slots[1]);
+  bench.cluster.run_for(Duration(3000));
+  bench.await_checkpoint();
+  CHECK(bench.job().attempt == 1);
 }
 
 TEST_CASE("a new leader begins the next attempt when a worker is gone, or its node") {
