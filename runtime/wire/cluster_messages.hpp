@@ -43,11 +43,12 @@ struct KillWorker {
 };
 WEIR_LAZY_RECORD(KillWorker, first);
 
-/// To a node that drains: no job needs what it runs or keeps any more.
+/// To a node that drains: no job needs its workers or its checkpoint parts any more.
 struct MayLeave {
   std::uint64_t incarnation = 0;
+  std::vector<std::string> bundles = {};  // that jobs may still run; the node first hands over those that it has
 };
-WEIR_LAZY_RECORD(MayLeave, incarnation);
+WEIR_LAZY_RECORD(MayLeave, incarnation, bundles);
 
 /// To a node that people want to end: as if its process had been told to.
 struct EndNode {};

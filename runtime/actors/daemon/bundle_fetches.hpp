@@ -36,6 +36,8 @@ class BundleFetches {
   };
 
   static constexpr std::size_t kMostBytes = std::size_t{1} << 30;  // of a bundle
+  /// A node answers a request for this offset with an empty piece if it has the bundle, and otherwise with an error.
+  static constexpr std::uint64_t kProbedOffset = kMostBytes + 1;
 
   explicit BundleFetches(Effects effects) : effects_(std::move(effects)) {}
 

@@ -7,8 +7,6 @@ namespace {
 
 constexpr Duration kCodeFetchRetry{5000};     // after no connected node had the code
 constexpr Duration kLongestCopyWait{30'000};  // longer than any caller waits
-/// A node answers a request for this offset with an empty piece if it has the bundle, and otherwise with an error.
-constexpr std::uint64_t kProbedOffset = BundleFetches::kMostBytes + 1;
 
 }  // namespace
 
@@ -27,7 +25,7 @@ void CodeCopies::tick(ProcessingTime now) {
     for (const std::string& id : ids) bundles_.fetch({id, [] {}});
   }
   for (Awaited& one : awaited_) {
-    const wire::FetchBundle probe{one.call.bundle, kProbedOffset};
+    const wire::FetchBundle probe{one.call.bundle, BundleFetches::kProbedOffset};
     std::erase_if(one.lacking, [&](ClusterNodeId node) { return bundles_.ask(node, probe) == BundleFetches::Asked::No; });
     if (one.lacking.empty()) one.call.done();
   }

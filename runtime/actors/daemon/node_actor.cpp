@@ -7,6 +7,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/admin_relay.hpp>
+#include <weir/actors/bundle_handover.hpp>
 #include <weir/actors/code_copies.hpp>
 #include <weir/actors/guarded_handlers.hpp>
 #include <weir/actors/log_relay.hpp>
@@ -165,6 +166,7 @@ class Node {
       to_leader(std::make_shared<Packet>(message::make_packet(0, 0, wire::EntriesHeld{options_.entries->get()->revision})));
       to_leader(std::make_shared<Packet>(message::make_packet(0, 0, stores_.disk_report())));
       bundles_.tick();
+      handover_.ask(staying_nodes());
       members_.call();
     }
   }
@@ -215,7 +217,19 @@ class Node {
     const auto& others = membership_.members();
     if (std::none_of(others.begin(), others.end(), stays)) return true;
     if (leader_.here()) return std::none_of(others.begin(), others.end(), could_lead);
-    return workers_.empty() && may_leave_ && steady_now() >= serves_bundle_until_;
+    return workers_.empty() && may_leave_ && handover_.is_done() && steady_now() >= serves_bundle_until_;
+  }
+
+  bool is_draining(ClusterNodeId node) const {
+    const ClusterMember* member = membership_.member(node);
+    return member != nullptr && member->intent == ClusterMember::Intent::Leave;
+  }
+
+  /// The connected members that are not draining.
+  std::vector<ClusterNodeId> staying_nodes() const {
+    std::vector<ClusterNodeId> nodes = map_keys(membership_.members());
+    std::erase_if(nodes, [&](ClusterNodeId node) { return is_draining(node) || peers_.find(node) == nullptr; });
+    return nodes;
   }
 
   /// To all nodes, so that a new leader has these figures at once.
@@ -241,7 +255,8 @@ class Node {
 
   void from_node(ClusterNodeId node, const Packet& packet, const caf::strong_actor_ptr& sender) {
     if (node != id() && !membership_.member(node)) return;
-    if (wire::is_from_leader(packet.kind) && !members_.protocol().leads(node)) return;
+    const bool is_handover = packet.kind == name_of<wire::KeepBundle>() && is_draining(node);
+    if (wire::is_from_leader(packet.kind) && !is_handover && !members_.protocol().leads(node)) return;
     if (wire::is_for_worker(packet.kind)) return workers_.pass_on(packet);
     if (wire::is_for_leader(packet.kind) || wire::is_for_monitor(packet.kind)) return to_coordinator(node, packet);
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
@@ -289,16 +304,17 @@ class Node {
     bundles_.want({packet.job, packet.attempt, std::move(start)});
   }
 
-  /// The leader does not learn when a copy of a bundle is complete, so a draining node stays while another one fetches from it.
+  /// A draining node stays while another one fetches from it.
   void on_fetch(ClusterNodeId node, const wire::FetchBundle& fetch) {
     constexpr Duration kBetweenPieces{500};  // far more than a round trip
-    serves_bundle_until_ = steady_now() + kBetweenPieces;
+    if (fetch.offset != BundleFetches::kProbedOffset) serves_bundle_until_ = steady_now() + kBetweenPieces;
     bundles_.on_fetch(node, fetch);
   }
 
   void on_piece(ClusterNodeId node, const wire::BundlePiece& piece) {
     bundles_.on_piece(node, piece);
     code_.on_piece(node, piece);
+    if (!is_draining(node)) handover_.on_piece(piece);
   }
 
   void on_known_jobs(const wire::KnownJobs& known) {
@@ -307,7 +323,11 @@ class Node {
   }
 
   void on_may_leave(ClusterNodeId leader, const wire::MayLeave& told) {
-    if (told.incarnation == members_.protocol().incarnation_for(leader)) may_leave_ = true;
+    if (told.incarnation != members_.protocol().incarnation_for(leader)) return;
+    std::set<std::string> bundles(told.bundles.begin(), told.bundles.end());
+    std::erase_if(bundles, [&](const std::string& bundle) { return !options_.services->has_bundle(bundle); });
+    handover_.begin(std::move(bundles), staying_nodes());
+    may_leave_ = true;
   }
 
   void on_report_worker(const Packet& packet) {
@@ -402,6 +422,7 @@ class Node {
   NodeWorkers workers_;
   NodeBundles bundles_;
   CodeCopies code_{bundles_, *options_.entries};
+  BundleHandover handover_{id(), [this](ClusterNodeId node, const Packet& packet) { self_->send(*peers_.find(node), packet); }};
   LogRelay logs_;
   ViewRelay views_;
   std::map<std::string, std::string> names_;  // of nodes that the cluster knows, by address

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/actors/backup_layout.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/coordination/cluster_view.hpp>
@@ -32,6 +33,15 @@ JobLogLine line_about_job(const ClusterState& state, JobId job, const std::strin
 
 void record_zones(ZoneLabels& zones, const std::vector<ClusterMember>& members) {
   for (const ClusterMember& member : members) zones[member.node.node.id] = member.node.zone;
+}
+
+/// A job that has finished cannot be started again.
+std::vector<std::string> runnable_bundles(const ClusterState& state) {
+  std::set<std::string> bundles;
+  for (const auto& [id, job] : state.jobs()) {
+    if (!job.ended() || job.outcome->state != JobOutcome::State::Finished) bundles.merge(backup::code_of(job));
+  }
+  return {bundles.begin(), bundles.end()};
 }
 
 }  // namespace
@@ -391,7 +401,7 @@ void JobLeader::let_leave() {
     const bool has_work = std::any_of(runs_.begin(), runs_.end(), [&](const auto& run) { return run.second->needs(node.node.id); });
     if (has_work || around_.vote_is_needed(node)) continue;
     released_[node.node.id] = node.incarnation;
-    send(node.node.id, message::make_packet(0, 0, wire::MayLeave{node.incarnation}));
+    send(node.node.id, message::make_packet(0, 0, wire::MayLeave{node.incarnation, runnable_bundles(state())}));
   }
 }
 

@@ -27,6 +27,7 @@ constexpr std::chrono::seconds kPatience(60);  // bounds a hung run; no test wai
 /// Gives bundle "one".
 class FakeServices final : public testing::SilentServices {
  public:
+  bool has_bundle(const std::string& bundle) override { return bundle == "one"; }
   Result<std::string> read_bundle(const std::string& bundle, std::uint64_t offset, std::size_t bytes) override {
     if (bundle != "one") return SilentServices::read_bundle(bundle, offset, bytes);
     return std::string("whole").substr(offset, bytes);
@@ -250,6 +251,21 @@ TEST_CASE("a node that leads and is to end waits until another leads, and that o
   while (drained.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready && std::chrono::steady_clock::now() < until)
     bench.other_says(wire::MayLeave{kSelf.incarnation});
   CHECK(bench.is_ready(drained));
+}
+
+TEST_CASE("a draining node stays until a node that stays has the bundles that jobs need") {
+  Bench bench;
+  bench.other_joins(20);
+  bench.wait_for<membership::NodeUp>();
+  bench.other_leads();
+  const auto drained = bench.drain();
+  bench.other_says(wire::MayLeave{kSelf.incarnation, {"one", "two"}});
+  const wire::FetchBundle probe = bench.other_hears<wire::FetchBundle>();
+  bench.other_says(wire::BundlePiece{"one", probe.offset, "", "there is no bundle one"});
+  CHECK(bench.other_hears<wire::KeepBundle>().sha256 == "one");
+  CHECK_FALSE(bench.is_ready(drained));
+  bench.other_says(wire::BundlePiece{"one", probe.offset, "", ""});
+  CHECK(drained.wait_for(kPatience) == std::future_status::ready);
 }
 
 TEST_CASE("a node that leads and is to end waits for nobody when none that stays may lead") {
