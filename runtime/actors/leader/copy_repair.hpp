@@ -6,7 +6,7 @@
 //
 // A node counts a part list only if it has all members. A list is copied before its members, which the store would otherwise delete.
 // A full checkpoint is the fallback if a part is on no node, if copying makes no progress, or if a node uses protocol 1. Part of a JobRun.
-// The JobLeader has further instances for idle jobs, which take no checkpoints and so have no fallback.
+// IdleRepairs has further instances for idle jobs, which take no checkpoints and so have no fallback.
 #pragma once
 
 #include <functional>

@@ -66,7 +66,7 @@ JobLeader::JobLeader(LeaderSurroundings& surroundings, LeaderOptions options) : 
     }
   }
   forget_at_ = now() + kLookForOutdated;
-  doubt_all_replicas();
+  idle_repairs_.doubt_all();
 }
 
 JobLeader::~JobLeader() {
@@ -121,7 +121,7 @@ void JobLeader::on_applied(const ClusterCommand& command, const Applied& applied
 void JobLeader::on_end(const command::EndJob& end) {
   slots_free_ = true;
   ended_.push_back(end.job);
-  doubted_.insert(end.job);
+  idle_repairs_.doubt(end.job);
   if (!state().job(end.job)->ended()) {
     warn(end.job, "goes " + state().job(end.job)->pending.front().what);
     revived_.insert(end.job);
@@ -141,7 +141,7 @@ void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
     }
   });
   if (packet.kind == name_of<wire::MountFailed>()) return quarantine_.prolong({NodeFault::Kind::Mount, from, 0, packet.job}, now());
-  if (const auto repair = idle_repairs_.find(packet.job); repair != idle_repairs_.end()) repair->second.copies.take(from, packet);
+  idle_repairs_.on_packet(from, packet);
   const auto run = runs_.find(packet.job);
   const bool ends_export = exporting_.contains(packet.job) && packet.kind == name_of<wire::SavepointWritten>();
   if (run != runs_.end() && !ends_export) return run->second->on_packet(from, packet);
@@ -177,7 +177,7 @@ void JobLeader::on_members(const std::vector<MembershipEvent>& events) {
     }
   }
   each_run([](JobRun& run) { run.on_nodes_changed(); });
-  doubt_all_replicas();
+  idle_repairs_.doubt_all();
 }
 
 void JobLeader::on_upload_progress(JobId job) {
@@ -189,7 +189,7 @@ void JobLeader::tick() {
     const auto next = run.next_event();
     if (next && *next <= now()) run.tick();
   });
-  for (auto& [job, repair] : idle_repairs_) repair.job.tick();
+  idle_repairs_.tick();
   if (forget_at_ && *forget_at_ <= now()) forget_outdated();
 }
 
@@ -221,8 +221,7 @@ void JobLeader::settle() {
   }
   review_quarantine();
   while (std::exchange(slots_free_, false)) each_run([](JobRun& run) { run.on_slots_free(); });
-  end_idle_repairs();
-  start_idle_repairs();
+  idle_repairs_.pursue();
   let_leave();
 }
 
@@ -241,14 +240,12 @@ void JobLeader::review_quarantine() {
     else around_.log(NodeServices::Level::Warning, diagnosis::quarantine_finding(fault, state()).sentence);
   }
   each_run([&](JobRun& run) { run.on_quarantine(changes); });
-  for (const auto& [job, repair] : idle_repairs_) doubted_.insert(job);  // it may be waiting for a disk that hangs
-  idle_repairs_.clear();
+  idle_repairs_.restart();  // they may be waiting for a disk that hangs
 }
 
 std::optional<ProcessingTime> JobLeader::next_event() const {
-  std::optional<ProcessingTime> next = earliest({forget_at_, quarantine_.next_event()});
+  std::optional<ProcessingTime> next = earliest({forget_at_, quarantine_.next_event(), idle_repairs_.next_event()});
   for (const auto& [job, run] : runs_) next = earliest({next, run->next_event()});
-  for (const auto& [job, repair] : idle_repairs_) next = earliest({next, repair.job.next_event()});
   return next;
 }
 
@@ -345,56 +342,14 @@ void JobLeader::exported(JobId job, const Result<void>& written) {
   if (record != nullptr && record->ended()) tell_all_nodes(message::make_packet(job, record->attempt, wire::CloseParts{}));
 }
 
-bool JobLeader::is_idle(const JobRecord& job) const {
-  if (job.ended()) return job.outcome->state != JobOutcome::State::Finished;
-  const auto run = runs_.find(job.id);
+bool JobLeader::waits_for_slots(JobId job) const {
+  const auto run = runs_.find(job);
   return run != runs_.end() && run->second->waiting_since().has_value();
-}
-
-void JobLeader::doubt_all_replicas() {
-  idle_repairs_.clear();
-  for (const auto& [job, record] : state().jobs()) doubted_.insert(job);
-}
-
-void JobLeader::end_idle_repairs() {
-  for (auto next = idle_repairs_.begin(); next != idle_repairs_.end();) {
-    const auto current = next++;
-    auto& [job, repair] = *current;
-    const JobRecord* record = state().job(job);
-    if (record == nullptr || !is_idle(*record) || record->attempt != repair.job.attempt) {
-      doubted_.insert(job);
-    } else if (repair.copies.is_at_work()) {
-      continue;
-    } else if (record->ended()) {
-      repair.job.spread_bundle(record->plan.bundle);  // again, in case a node did not know this leader yet
-      if (!exporting_.contains(job)) repair.job.tell_nodes(wire::CloseParts{});
-    }
-    idle_repairs_.erase(current);
-  }
-}
-
-void JobLeader::start_idle_repairs() {
-  constexpr std::size_t kAtOnce = 8;          // each opens a store on every node
-  constexpr std::uint64_t kRoundsEach = 100;  // more than one repair uses
-  if (around_.members().empty()) return doubted_.clear();
-  for (auto next = doubted_.begin(); next != doubted_.end() && idle_repairs_.size() < kAtOnce;) {
-    const JobId job = *next++;
-    const JobRecord* record = state().job(job);
-    if (record != nullptr && !record->ended() && !is_idle(*record)) continue;  // its run keeps the replicas for now
-    doubted_.erase(job);
-    if (record == nullptr || !is_idle(*record)) continue;
-    idle_repairs_.erase(job);
-    IdleRepair& repair = idle_repairs_.try_emplace(job, job, static_cast<JobRunEnvironment&>(*this)).first->second;
-    repair.job.attempt = record->attempt;
-    if (record->ended()) repair.job.spread_bundle(record->plan.bundle);
-    repair.copies.repair_idle_job(idle_round_ += kRoundsEach);
-    if (!repair.copies.is_at_work()) idle_repairs_.erase(job);
-  }
 }
 
 /// Nodes that drain, and that neither a job nor the others need any more.
 void JobLeader::let_leave() {
-  if (!idle_repairs_.empty()) return;
+  if (idle_repairs_.is_at_work()) return;
   for (const ClusterMember& member : around_.members()) {
     const NodeAnnouncement& node = member.node;
     if (member.intent != ClusterMember::Intent::Leave || released_[node.node.id] == node.incarnation) continue;

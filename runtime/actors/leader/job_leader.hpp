@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/actors/idle_repairs.hpp>
 #include <weir/actors/job_run.hpp>
 #include <weir/actors/node_services.hpp>
 #include <weir/coordination/ended_jobs.hpp>
@@ -87,14 +88,6 @@ class JobLeader final : private JobRunEnvironment {
     std::vector<ClusterControl::Written> waiting;
   };
 
-  /// Replicates the checkpoint of an idle job: one that waits for slots, or that has ended and can be started again.
-  struct IdleRepair {
-    IdleRepair(JobId id, JobRunEnvironment& leader) : job(id, leader, [] {}) {}
-
-    JobRunContext job;
-    CopyRepair copies{job, [](const std::set<ClusterNodeId>&) {}};
-  };
-
   void run(JobId job);
   void run_or_warn(JobId job);
   JobRun& make_run(JobId job);
@@ -104,10 +97,7 @@ class JobLeader final : private JobRunEnvironment {
   message::Packet known_jobs() const;
   void end_what_is_over(ClusterNodeId node);
   void tell_all_nodes(const message::Packet& packet);
-  bool is_idle(const JobRecord& job) const;
-  void doubt_all_replicas();
-  void end_idle_repairs();
-  void start_idle_repairs();
+  bool waits_for_slots(JobId job) const;
   void let_leave();
   void review_quarantine();
   void forget_outdated();
@@ -149,9 +139,10 @@ class JobLeader final : private JobRunEnvironment {
   bool slots_free_ = false;                          // those who wait for some do not know it yet
   std::map<ClusterNodeId, std::uint64_t> released_;  // the incarnation that was told that it may leave
 
-  std::set<JobId, std::greater<>> doubted_;  // jobs that get a repair once they are idle, the newest first
-  std::map<JobId, IdleRepair> idle_repairs_;
-  std::uint64_t idle_round_ = std::uint64_t{1} << 62U;  // apart from the rounds of a JobRun
+  IdleRepairs idle_repairs_{*this,
+                            {.waits_for_slots = [this](JobId job) { return waits_for_slots(job); },
+                             .is_exporting = [this](JobId job) { return exporting_.contains(job); },
+                             .is_alone = [this] { return around_.members().empty(); }}};
 };
 
 }  // namespace weir

@@ -49,6 +49,9 @@ Result<void> JobPartStore::write_copies(const std::vector<wire::PartBytes>& part
 }
 
 Result<std::string> JobPartStore::held(const Manifest& manifest) {
+  // Every node is asked about every idle job, and must not create a store for each.
+  if (std::error_code error; !store_ && !std::filesystem::exists(directory_, error))
+    return std::string(chunks_of({&manifest, 1}).size(), '0');
   auto opened = store();
   if (!opened) return opened.error();
   Result<Manifest> share = (*opened)->share_of(manifest);
