@@ -9,7 +9,7 @@ namespace weir {
 
 struct FencingToken {
   std::string job = {};    // globally unique, and unchanged by restores; empty if the job uploads no checkpoints
-  std::int64_t epoch = 0;  // the time of the last restore in milliseconds, or 0
+  std::int64_t epoch = 0;  // the time of the last restore in milliseconds, raised above all earlier epochs; or 0
 
   JobGeneration generation = {};  // orders the restarts within one cluster
 };

@@ -40,6 +40,7 @@ class CheckpointUploader {
   // Only before start(): the checkpoint that was found in the folder, and its download into an empty store, which throws Failure.
   const std::optional<RemoteCheckpoint>& found() const { return writer_.newest(); }
   void download_into(CheckpointStore& store);
+  std::int64_t claimed_ms() const { return writer_.claimed_ms(); }
 
   /// Shares the store with its writer until stop(). The listener runs on the uploader's thread.
   void start(std::shared_ptr<CheckpointStore> store, std::function<void(UploaderEvent)> listener);

@@ -210,6 +210,8 @@ RemoteWriter::RemoteWriter(RemoteFolder& folder, RemoteWriterOptions options)
 
 RemoteWriter::~RemoteWriter() = default;
 
+std::int64_t RemoteWriter::claimed_ms() const { return state_->claim.time_ms(); }
+
 const std::optional<RemoteCheckpoint>& RemoteWriter::newest() const {
   if (state_->newest && !state_->expanded) state_->expanded = expand_index(state_->folder, *state_->newest).checkpoint;
   return state_->expanded;

@@ -33,7 +33,8 @@ struct RemoteWriterOptions {
   std::string holder;      // identifies the cluster or the process; appears in messages
   std::uint64_t term = 0;  // orders the writers of one holder
   Claim claim = Claim::Continue;
-  std::size_t retained = 2;  // complete checkpoints to keep
+  std::size_t retained = 2;   // complete checkpoints to keep
+  std::int64_t clock_ms = 0;  // the holder's wall clock; see claimed_ms()
 };
 
 class RemoteWriter {
@@ -43,6 +44,9 @@ class RemoteWriter {
   ~RemoteWriter();
   RemoteWriter(const RemoteWriter&) = delete;
   RemoteWriter& operator=(const RemoteWriter&) = delete;
+
+  /// The time of the claim. It is later than that of all earlier claims on the folder, whatever the clocks say.
+  std::int64_t claimed_ms() const;
 
   /// The first call for a checkpoint downloads its whole index. The result is valid until the next commit.
   const std::optional<RemoteCheckpoint>& newest() const;

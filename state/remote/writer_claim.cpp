@@ -31,20 +31,32 @@ bool may_succeed(const HighestClaim& claim, const RemoteWriterOptions& options) 
   return in.text() == options.holder ? in.number() <= options.term : options.claim != RemoteWriterOptions::Claim::Continue;
 }
 
+std::int64_t time_of_claim(const HighestClaim& claim) {
+  if (claim.epoch == 0) return 0;
+  ObjectFieldReader in{claim.content};
+  in.text();
+  in.number();
+  in.text();
+  return in.rest.empty() ? 0 : static_cast<std::int64_t>(in.number());
+}
+
 }  // namespace
 
 WriterClaim::WriterClaim(RemoteFolder& folder, const RemoteWriterOptions& options) : folder_(folder) {
   constexpr int kMostTries = 5;  // each further one means that another writer was faster
-  ObjectFieldWriter out;
-  out.text(options.holder);
-  out.number(options.term);
-  out.text(random_object_id());
-  content_ = std::move(out.bytes);
+  ObjectFieldWriter head;
+  head.text(options.holder);
+  head.number(options.term);
+  head.text(random_object_id());
   const std::vector<std::string> indexes = list_numbered_objects(folder, "index/");  // in case the claims were deleted or not copied
   for (int tries = 0; tries < kMostTries; ++tries) {
     const HighestClaim highest = read_highest_claim(folder);
     if (!may_succeed(highest, options)) throw_fenced_by(highest);
     epoch_ = 1 + std::max(highest.epoch, indexes.empty() ? 0 : epoch_of_object(indexes.back()));
+    time_ms_ = std::max(options.clock_ms, time_of_claim(highest) + 1);
+    ObjectFieldWriter out = head;
+    out.number(static_cast<std::uint64_t>(time_ms_));
+    content_ = std::move(out.bytes);
     if (folder.create(name(), seal_object(content_))) return;
   }
   throw Failure("other writers keep claiming the checkpoint directory");

@@ -77,9 +77,10 @@ std::unique_ptr<CheckpointStore> StandaloneRun::open_store(const Plan& plan) {
   // begin_uploads() has applied the mode. Otherwise a run without a checkpoint to resume begins a new history.
   state.begin(uploads || start.local != 0 ? StartMode::Resume : StartMode::StartOver);
   if (!temporary_) write_history(options_.state_dir, {history_id_for(options_.state_dir), options_.identity});
-  // Each resumed run gets a higher epoch than the runs before it, provided that the clocks of their machines agree.
-  if (uploads)
-    options_.job.fencing_token = {history_id_for(options_.state_dir), options_.start == StartMode::Resume ? SystemClock().now().ms : 0};
+  if (uploads) {
+    const std::int64_t epoch = options_.start == StartMode::Resume ? options_.job.uploader->claimed_ms() : 0;
+    options_.job.fencing_token = {history_id_for(options_.state_dir), epoch};
+  }
   return state.take_store();
 }
 

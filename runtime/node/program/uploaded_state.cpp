@@ -5,6 +5,7 @@
 
 #include <unistd.h>
 
+#include <weir/base/clock.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/part_chains.hpp>
 #include <weir/node/state_file.hpp>
@@ -33,7 +34,8 @@ RemoteWriterOptions claim_of_process(StartMode start, std::size_t retained) {
   ::gethostname(host.data(), host.size() - 1);
   return {.holder = "process " + std::to_string(::getpid()) + " on " + host.data(),
           .claim = start == StartMode::StartOver ? Claim::StartOver : Claim::TakeOver,
-          .retained = retained};
+          .retained = retained,
+          .clock_ms = SystemClock().now().ms};
 }
 
 std::string run_of_upload(const RemoteCheckpoint& uploaded) {

@@ -7,7 +7,7 @@ import signal
 import unittest
 from datetime import date
 
-from harness import printed_by
+from harness import printed_by, with_shifted_clock
 from lake_tables import OfDelta, OfIceberg, deltalake, types
 from parquet_rows import TYPES, files, pa, pq
 from run import SECONDS
@@ -153,6 +153,7 @@ class Appending:
         old.send_signal(signal.SIGSTOP)
         shutil.copytree(self.folder / "old", self.folder / "new")
         old.send_signal(signal.SIGCONT)
+        self.environment = {**with_shifted_clock(self.environment), "FAKETIME": "-1h"}  # the later run has the earlier clock
         new = launch("new")
         self.assert_fails(old, "was restored elsewhere")
         version = self.version()
