@@ -148,10 +148,11 @@ class ProductionWorkload(Workload):
         return [(row["id"], row["note"]) for row in table.scan().to_arrow().to_pylist()]
 
     def object_sizes(self, folder):
+        """Omits empty objects: a Hadoop catalog keeps one for each commit of the last day, which is longer than the test."""
         bucket = arrow_files.S3FileSystem(
             endpoint_override=self.store.url, access_key=ACCESS_KEY, secret_key=SECRET_KEY, region=self.store.region
         )
-        return [one.size for one in bucket.get_file_info(arrow_files.FileSelector(f"shop/{folder}", recursive=True)) if one.is_file]
+        return [one.size for one in bucket.get_file_info(arrow_files.FileSelector(f"shop/{folder}", recursive=True)) if one.size]
 
     def outputs(self):
         live = range(self.purged, self.count)

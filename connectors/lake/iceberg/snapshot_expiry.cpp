@@ -35,12 +35,17 @@ std::size_t expiry_batch(const SnapshotList& snapshots) {
       {std::max({kUsualBatch, foreign, snapshots.size() / kPassedPerExpired}), snapshots.size() / kUsualBatch, kMaxExpiryBatch});
 }
 
+/// The times of snapshots never decrease, so they are in the future after a writer's clock was ahead. A limit of 0 needs no clock.
+bool exceeds_age(const Snapshot& snapshot, std::int64_t limit_ms, std::int64_t now) {
+  return limit_ms == 0 || now - snapshot.time_ms > limit_ms;
+}
+
 /// Oldest first. As in Iceberg's Java library, a snapshot outside all branches, such as a staged one, is retained by its age.
 std::vector<VersionId> due_snapshots(const Metadata& table, const Retention& retention, const std::vector<Reference>& references,
                                      std::int64_t now) {
   std::int64_t min_age_ms = retention.max_snapshot_age_ms;
   for (const Reference& reference : references) min_age_ms = std::min(min_age_ms, reference.max_snapshot_age_ms.value_or(min_age_ms));
-  const auto may_expire = [&](const Snapshot& snapshot) { return now - snapshot.time_ms > min_age_ms && !snapshot.text.empty(); };
+  const auto may_expire = [&](const Snapshot& snapshot) { return exceeds_age(snapshot, min_age_ms, now) && !snapshot.text.empty(); };
   if (std::ranges::none_of(table.snapshots.entries(), may_expire)) return {};
   std::unordered_map<VersionId, bool> is_retained;  // of the snapshots in references that may expire
   for (const Reference& reference : references) {
@@ -50,7 +55,7 @@ std::vector<VersionId> due_snapshots(const Metadata& table, const Retention& ret
     bool retains = true;
     for (const Snapshot* snapshot : table.ancestry(reference.snapshot)) {
       retains &= ++count <= reference.min_snapshots.value_or(retention.min_snapshots) ||
-                 now - snapshot->time_ms <= reference.max_snapshot_age_ms.value_or(retention.max_snapshot_age_ms);
+                 !exceeds_age(*snapshot, reference.max_snapshot_age_ms.value_or(retention.max_snapshot_age_ms), now);
       if (may_expire(*snapshot)) is_retained[snapshot->id] |= retains;
     }
   }
@@ -58,7 +63,7 @@ std::vector<VersionId> due_snapshots(const Metadata& table, const Retention& ret
   std::ranges::copy_if(table.snapshots.entries(), std::back_inserter(due), [&](const Snapshot& snapshot) {
     if (!may_expire(snapshot)) return false;
     const auto found = is_retained.find(snapshot.id);
-    return found == is_retained.end() ? now - snapshot.time_ms > retention.max_snapshot_age_ms : !found->second;
+    return found == is_retained.end() ? exceeds_age(snapshot, retention.max_snapshot_age_ms, now) : !found->second;
   });
   std::ranges::sort(due, {}, [](const Snapshot& snapshot) { return std::pair(snapshot.sequence, snapshot.time_ms); });
   return mapped(due, [](const Snapshot& snapshot) { return snapshot.id; });

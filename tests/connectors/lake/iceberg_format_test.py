@@ -12,7 +12,7 @@ from decimal import Decimal
 from pathlib import Path
 
 from effort import effort, long_only
-from harness import printed_by
+from harness import printed_by, with_shifted_clock
 from lake_tables import KEYED, Changelog, OfIceberg
 from parquet_rows import files, pa
 
@@ -362,6 +362,13 @@ class Expiry(FormatTest):
             self.assertEqual(self.reachable_files() - self.stored_files(), set())
         job = self.run_on(script.replace("'auto-compaction' = 'true'", "'auto-compaction' = 'false'"), 2, "--resume")
         self.wait_for(job, lambda: self.live_rows() == changelog.rows(), "all changes")
+
+    def test_an_age_of_zero_does_not_depend_on_the_clock(self):
+        more = f", '{AGE}' = '0', '{COUNT}' = '2'"
+        self.append(0, more=more)
+        self.environment = {**with_shifted_clock(self.environment), "FAKETIME": "-1h"}
+        self.append(1, 2, 3, more=more)
+        self.assertEqual(len(self.open().snapshots()), 2)
 
     def test_a_random_history_loses_no_file_and_leaves_none_behind(self):
         self.append(0, parts="k", more=f", '{AGE}' = '0', '{COUNT}' = '3', 'commit.manifest.min-count-to-merge' = '2'")
