@@ -67,8 +67,8 @@ struct KeepBundle {
 };
 WEIR_LAZY_RECORD(KeepBundle, sha256, holders);
 
-/// To a node that has come, and to all when a job was forgotten: the jobs there are, and their bundles. What a node stores of others
-/// below `next` is of jobs that were forgotten.
+/// To a node that has come, and to all when a job was forgotten or upgraded: the jobs there are, and their bundles. What a node stores of
+/// others below `next` is of jobs that were forgotten.
 struct KnownJobs {
   std::vector<std::uint64_t> jobs;
   std::uint64_t next = 1;

@@ -94,6 +94,7 @@ void JobLeader::on_applied(const ClusterCommand& command, const Applied& applied
     if (found != runs_.end() && std::ranges::count(ended_, applied.job) == 0) found->second->on_change();
     else if (change != nullptr && change->step.revives) revived_.insert(applied.job);
   }
+  if (change != nullptr && !change->step.bundle.empty()) tell_all_nodes(known_jobs());  // so that the bundles of earlier upgrades go
   if (const auto* end = std::get_if<command::EndJob>(&command)) on_end(*end);
   if (const auto* restore = std::get_if<command::RestoreCluster>(&command)) {
     for (const JobRecord& job : restore->jobs) {
