@@ -199,12 +199,12 @@ struct StoreHttpClient::Handles {
   bool needs_bundle = false;
   std::array<char, CURL_ERROR_SIZE> error{};
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> transfer{curl_easy_init(), curl_easy_cleanup};  // first: it sets libcurl up
-  std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> pool{curl_multi_init(), curl_multi_cleanup};
+  std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> pool{nullptr, curl_multi_cleanup};  // from the first request on: it has two sockets
 };
 
 StoreHttpClient::StoreHttpClient(std::string server, std::string authorities, const StopSignal& stop)
     : server_(std::move(server)), authorities_(std::move(authorities)), stop_(stop), handles_(std::make_unique<Handles>()) {
-  if (!handles_->transfer || !handles_->pool) throw Failure("libcurl cannot create a client for " + server_);
+  if (!handles_->transfer) throw Failure("libcurl cannot create a client for " + server_);
 }
 
 StoreHttpClient::~StoreHttpClient() = default;
@@ -229,6 +229,8 @@ StoreAnswer StoreHttpClient::upload(const StoreRequest& request, const ObjectBod
 }
 
 StoreAnswer StoreHttpClient::perform(const StoreRequest& request) {
+  if (!handles_->pool) handles_->pool.reset(curl_multi_init());
+  if (!handles_->pool) throw Failure("libcurl cannot create a client for " + server_);
   CURL* transfer = handles_->transfer.get();
   const HeaderList headers = header_list(request);
   StoreAnswer answer;
