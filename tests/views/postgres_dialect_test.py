@@ -159,8 +159,23 @@ class PostgresDialect(ComparedTest):
         statements += [
             "SELECT 'a' COLLATE \"en_US\"",
             "SELECT (WITH RECURSIVE r (n) AS (SELECT qty UNION TABLE r) SELECT n FROM r) FROM orders",
+            "SELECT (SELECT max(o.qty) FROM by_shop) FROM orders o",
+            "SELECT to_char(interval '40 days', 'DDD')",
         ]
         self.assertEqual([result.get("error") for result in self.results([statements])[0]], ["0A000"] * len(statements))
+
+    def test_results_that_may_differ_have_a_warning(self):
+        frame = "SELECT count(*) OVER (ORDER BY sent RANGE '1 day' PRECEDING) FROM orders"
+        for statements, warning in (
+            ("SELECT count(b.*) FROM orders o FULL JOIN by_shop b ON b.qty = o.id", "counts as missing"),
+            ("SELECT count(b.*) FROM orders o LEFT JOIN by_shop b ON b.qty = o.id", None),
+            (f"SET TIME ZONE 'Europe/Berlin'; {frame}", "follows local time"),
+            (f"SET TIME ZONE 'UTC'; {frame}", None),
+            ("SELECT '1'::jsonb EXCEPT SELECT '1.0'::jsonb", "EXCEPT compares"),
+        ):
+            with self.subTest(statements):
+                output = self.output_of(["psql", "-XAt", url_of(self.address), "-c", statements])
+                self.assertEqual(re.findall("counts as missing|follows local time|EXCEPT compares", output), [warning] if warning else [])
 
     def test_a_repeatable_read_and_a_cursor_keep_their_checkpoint(self):
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}

@@ -59,6 +59,7 @@ struct AggregateCall {
   bool distinct = false;
   bool keeps_nulls = false;            // otherwise rows with a NULL argument are skipped
   bool overflow_fails = false;         // otherwise a sum of integers wraps, and a sum of decimals becomes NULL
+  bool has_postgres_reals = false;     // a floating-point overflow fails, and NaN is always the greatest value
   bool rounds_steps = false;           // rounds the intermediate results of a variance of exact numbers, as Flink's OVER and patterns do
   std::string separator = ",";         // for ListAgg
   std::vector<double> fractions = {};  // for Percentile

@@ -215,9 +215,12 @@ class RealSumCell final : public Aggregator {
   }
 
  private:
-  static void add_one(char* cell, std::int64_t count, double value) {
+  void add_one(char* cell, std::int64_t count, double value) const {
     add_to_word(cell, count);
-    const Sum sum = static_cast<Sum>(load_cell<double>(cell + kWordBytes)) + static_cast<Sum>(value);
+    const auto before = load_cell<double>(cell + kWordBytes);
+    const Sum sum = static_cast<Sum>(before) + static_cast<Sum>(value);
+    if (std::isinf(sum) && call.has_postgres_reals && std::isfinite(before) && std::isfinite(value)) [[unlikely]]
+      fail("the sum overflows " + to_text(call.type.or_null()), sqlstate::kNumericOutOfRange);
     store_cell<double>(cell + kWordBytes, count_in(cell) == 0 ? 0 : sum);  // rounding residue is discarded with the last value
   }
 
@@ -233,7 +236,7 @@ class RealSumCell final : public Aggregator {
   }
 
   /// If the tally overflows, its infinities are added to the sum and can no longer be retracted.
-  static void add_tallied(char* cell, const ValueTally& more, double finite) {
+  void add_tallied(char* cell, const ValueTally& more, double finite) const {
     if (ValueTally::is_plain(count_in(cell)) && more.positive == 0 && more.negative == 0) return add_one(cell, more.count, finite);
     const ValueTally tally = ValueTally::of(count_in(cell)) + more;
     const std::optional<std::int64_t> word = tally.word();
@@ -304,7 +307,9 @@ class SpreadCell final : public Aggregator {
     return {moments, tally.positive};
   }
   /// Where the tally overflows, the moments become NaN until the last value is retracted.
-  static void store(char* cell, const Spread& spread) {
+  void store(char* cell, const Spread& spread) const {
+    if (call.has_postgres_reals && std::isinf(spread.moments.squares))
+      fail("the variance overflows " + to_text(call.type.or_null()), sqlstate::kNumericOutOfRange);
     const std::optional<std::int64_t> word = ValueTally{spread.moments.count, spread.not_finite}.word();
     store_cell(cell, word ? Moments{*word, spread.moments.mean, spread.moments.squares} : of_all_values(spread));
   }
@@ -370,8 +375,8 @@ class KeptValueCell final : public Aggregator {
                         .commutes = !std::is_floating_point_v<T> && (of.kind == AggregateKind::Min || of.kind == AggregateKind::Max)}) {}
 
   void add(const WeightedRows& rows) override {
-    if (call.kind == AggregateKind::Min) return keep_best(rows, std::less<Kept>());
-    if (call.kind == AggregateKind::Max) return keep_best(rows, std::greater<Kept>());
+    if (call.kind == AggregateKind::Min) return keep_best(rows, [this](Kept value, Kept kept) { return is_less(value, kept); });
+    if (call.kind == AggregateKind::Max) return keep_best(rows, [this](Kept value, Kept kept) { return is_less(kept, value); });
     const Vector& column = *rows.columns[call.arguments.front()];
     const T* const values = argument_of<T>(call, rows);
     for (std::size_t i = 0; i < rows.weights.size(); ++i) {
@@ -392,6 +397,11 @@ class KeptValueCell final : public Aggregator {
  private:
   using Kept = std::conditional_t<std::is_floating_point_v<T>, double, std::conditional_t<std::is_same_v<T, Int128>, Int128, std::int64_t>>;
   static constexpr std::int64_t kNull = -1;
+
+  bool is_less(Kept a, Kept b) const {
+    if constexpr (std::is_floating_point_v<T>) return a < b || (std::isnan(b) && call.has_postgres_reals && !std::isnan(a));
+    else return a < b;
+  }
 
   template <class Better>
   void keep_best(const WeightedRows& rows, Better better) {
@@ -414,7 +424,7 @@ class KeptValueCell final : public Aggregator {
     if (count_in(cell) != 0) {
       const auto kept = load_cell<Kept>(cell + kWordBytes);
       if (call.kind == AggregateKind::SingleValue) fail_second_row();
-      const bool wins = call.kind == AggregateKind::Min ? value < kept : call.kind == AggregateKind::Max && value > kept;
+      const bool wins = call.kind == AggregateKind::Min ? is_less(value, kept) : call.kind == AggregateKind::Max && is_less(kept, value);
       if (!wins && call.kind != AggregateKind::LastValue) return;
     }
     store_cell(cell, count);

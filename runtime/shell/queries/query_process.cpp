@@ -106,6 +106,7 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask, P
       return failed("this job takes no checkpoints, since it runs without --state-dir; pass that option, or SET 'read' = 'live'");
     QueryReport report = report_of_plan(query, order);
     report.postgres = postgres.report();
+    if (!order.only_plans) report.notices.insert(report.notices.end(), postgres.warnings.begin(), postgres.warnings.end());
     cluster.set_reading(report.is_live ? sql::Reading::Live : sql::Reading::Checkpoint);
     if (auto bound = direct_scan_of(query, order)) cluster.set_direct_scan(std::move(bound->scan));
     if (auto list = query.take_select_list()) lists.add(order, *std::move(list));

@@ -104,6 +104,9 @@ class AggregateBinder {
     if (kind == AggregateKind::Count && !is_distinct())
       std::erase_if(arguments, [](const Expression& one) { return !one.type().nullable; });
     if (is_distinct()) arguments.front() = postgres_group_key(arguments.front(), context_);
+    if (kind == AggregateKind::Count && is_distinct() && context_.postgres != nullptr) {
+      for (Expression& argument : arguments) argument = postgres_comparison_key(argument);
+    }
     const bool widens = context_.dialect != Dialect::Script && kind >= AggregateKind::Sum && kind <= AggregateKind::StddevSamp;
     if (widens) arguments.front() = widened(arguments.front());
 
@@ -112,6 +115,7 @@ class AggregateBinder {
       bound.call.type.scale = std::max(bound.call.type.scale, kNumericScale);
     bound.call.distinct = is_distinct() && kind != AggregateKind::Min && kind != AggregateKind::Max;
     bound.call.overflow_fails = context_.session.overflow_fails;
+    bound.call.has_postgres_reals = context_.dialect == Dialect::Postgres && bound.call.type.is_real();
     if (function_.name == kWideSum && bound.call.type.is_integer()) bound.call.type = rows::DataType::of(rows::TypeId::BigInt).or_null();
     const bool is_frame_end = call_.over && (kind == AggregateKind::FirstValue || kind == AggregateKind::LastValue);
     if (kind == AggregateKind::ArrayAgg || (is_frame_end && context_.dialect == Dialect::Postgres))
@@ -251,7 +255,8 @@ std::string BoundAggregate::text(const Relation& over) const {
 
 std::string BoundAggregate::identity() const {
   return aggregate_text(*this, [](const Expression& value) { return rows::identity_of(value); }) + " " + to_text(call.type) +
-         (call.overflow_fails ? " or fail" : "") + (call.user ? " #" + std::to_string(call.user->variant) : "");
+         (call.overflow_fails ? " or fail" : "") + (call.has_postgres_reals ? " postgres" : "") +
+         (call.user ? " #" + std::to_string(call.user->variant) : "");
 }
 
 bool is_aggregate_function(std::string_view name) { return find_aggregate(name) != nullptr; }

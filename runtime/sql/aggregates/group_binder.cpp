@@ -29,6 +29,18 @@ std::string_view window_property_of(std::string_view name) {
 
 bool asks_for_set(std::string_view name) { return name == "GROUPING" || name == "GROUPING_ID" || name == "GROUP_ID"; }
 
+bool groups_by_comparison_key(const Expression& value, const ExpressionContext& context) {
+  return context.postgres != nullptr && needs_comparison_key(value.type());
+}
+
+/// Returns an aggregate that picks one of the equal values of a group, to be shown in place of their comparison key.
+BoundAggregate representative_of(const Expression& value, const Location& location, const ExpressionContext& context) {
+  BoundAggregate call =
+      aggregate_of(value.type().is_nested() ? rows::AggregateKind::FirstValue : rows::AggregateKind::Min, {value}, location);
+  call.call.overflow_fails = context.session.overflow_fails;  // as in a written call, which then shares its state
+  return call;
+}
+
 /// Binds the keys, the grouping sets, a group window and the aggregate calls of one SELECT, and passes them to plan_groups(). In a
 /// correlated subquery the correlation columns are added to every grouping set.
 class GroupBinder {
@@ -50,12 +62,23 @@ class GroupBinder {
     aggregates.reserve(clause_.calls.size());
     for (const syntax::Expr* call : clause_.calls)
       aggregates.push_back(is_aggregate_call(*call, binder_.context()) ? add_aggregate(*call) : 0);
+    std::map<std::size_t, std::size_t> representatives;  // the index of a call for each key that needs one
+    for (std::uint32_t key = 0; key < written_keys; ++key) {
+      const Expression& value = request_.spec.keys[key];
+      if (groups_by_comparison_key(value, binder_.context()) && std::ranges::count(correlated, key) == 0)
+        representatives[key] = add_call(representative_of(value, clause_.location, binder_.context()));
+    }
     GroupRequest request = request_;
     for (Expression& key : std::span(request.spec.keys).first(written_keys)) key = postgres_group_key(key, binder_.context());
+    for (const auto& [key, call] : representatives) request.spec.keys[key] = postgres_comparison_key(request.spec.keys[key]);
     plan_ = plan_groups(binder_, rows_.relation, std::move(request));
 
     Groups groups{plan_.relation, {}, {}};
     for (std::size_t key = 0; key < written_keys; ++key) groups.keys.push_back({request_.spec.keys[key], plan_.keys[key]});
+    for (const auto& [key, call] : representatives) {  // a key is also NULL in the grouping sets that lack it
+      const Expression& value = plan_.calls[call];
+      groups.keys[key].of_groups = rows::if_else(rows::is_null(plan_.keys[key]), rows::null_of(value.type()), value, binder_.session());
+    }
     for (const std::uint32_t key : correlated) groups.correlation.push_back(plan_.keys[key].index());
     for (std::size_t i = 0; i < clause_.calls.size(); ++i) {
       const syntax::Expr& call = *clause_.calls[i];
@@ -117,10 +140,20 @@ class GroupBinder {
             bind_window_shape(function, std::span(call.arguments).subspan(1), binder_)};
   }
 
-  /// Returns the index of the call. Equal calls are computed once.
   std::size_t add_aggregate(const syntax::Expr& call) {
     const auto bind_argument = [&](const syntax::Expr& argument) { return binder_.bind(argument, rows_, call.text); };
+    rows_.uses_own_column = rows_.uses_outer_column = false;
     BoundAggregate bound = bind_aggregate(call, bind_argument, binder_.context());
+    if (binder_.context().follows_postgres() && rows_.uses_outer_column && !rows_.uses_own_column) {
+      throw SqlError(sqlstate::kFeatureNotSupported, call.location,
+                     "this aggregate has only columns of an enclosing query, so PostgreSQL computes it over the rows of that query, which "
+                     "Weir does not support; move it out of the subquery");
+    }
+    return add_call(std::move(bound));
+  }
+
+  /// Returns the index of the call. Equal calls are computed once.
+  std::size_t add_call(BoundAggregate bound) {
     const auto [entry, is_new] = call_numbers_.try_emplace(bound.identity(), call_numbers_.size());
     if (is_new) request_.spec.calls.push_back(std::move(bound));
     return entry->second;
@@ -202,11 +235,21 @@ Groups bind_group_by(QueryBinder& binder, const GroupClause& clause, Block rows)
   return GroupBinder(binder, clause, std::move(rows)).bind();
 }
 
-RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location) {
+RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location, const ColumnList& correlation) {
+  const std::vector<std::string> names = mapped(input->columns(), &Attribute::name);
   const Expressions normal = mapped(input->all_columns(), [&](const Expression& key) { return postgres_group_key(key, binder.context()); });
-  if (normal != input->all_columns()) input = projected(input, normal, mapped(input->columns(), &Attribute::name), location);
-  Expressions keys = input->all_columns();
-  return grouped(binder, std::move(input), {.keys = std::move(keys), .location = location});
+  if (normal != input->all_columns()) input = projected(input, normal, names, location);
+  GroupSpec spec{.keys = input->all_columns(), .location = location};
+  ColumnList shown = first_columns(input->width());
+  for (std::uint32_t i = 0; i < shown.size(); ++i) {
+    if (!groups_by_comparison_key(spec.keys[i], binder.context()) || std::ranges::count(correlation, i) > 0) continue;
+    shown[i] = static_cast<std::uint32_t>(shown.size() + spec.calls.size());
+    spec.calls.push_back(representative_of(spec.keys[i], location, binder.context()));
+    spec.keys[i] = postgres_comparison_key(spec.keys[i]);
+  }
+  RelationPtr groups = grouped(binder, std::move(input), std::move(spec));
+  if (groups->width() == shown.size()) return groups;
+  return projected(groups, items_at(groups->all_columns(), shown), names, location);
 }
 
 }  // namespace weir::sql

@@ -81,15 +81,19 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
       throw SqlError(sqlstate::kFeatureNotSupported, syntax::location_of(path),
                      "Weir does not support a correlated column in " + std::string(rules_.clause));
     }
+    block_.uses_own_column = true;
     return {found->column->value, found->names};
   }
   if (const std::optional<Resolved> outer = own_table ? std::nullopt : resolve_in(block_.outer, path)) {
+    block_.uses_outer_column = true;
     const bool waits = rules_.takes_outer && block_.imported.empty();
     return {waits ? rows::shift_columns(outer->value, kOuterColumns) : imported_into(block_, outer->value, syntax::location_of(path)),
             outer->names};
   }
+  block_.uses_own_column = true;
   if (const auto field = block_.scope.find_field(path); field && !has_outer_columns(field->value)) return *field;
-  if (auto row = binder_.context().postgres == nullptr ? std::nullopt : bind_whole_row(block_.scope, path)) return {*row, path.size()};
+  if (auto row = binder_.context().postgres == nullptr ? std::nullopt : bind_whole_row(block_.scope, path, binder_.context()))
+    return {*row, path.size()};
   if (!own_table && path.size() > 1 && block_.outer != nullptr && !block_.outer->scope.star({path.front()}).empty()) {
     block_.outer->scope.fail_unknown(path);
   }
@@ -101,11 +105,14 @@ std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* blo
   const Location location = syntax::location_of(path);
   std::optional<Resolved> resolved;
   if (const std::optional<Scope::Found> found = find_in_block(*block, path)) {
+    block->uses_own_column = true;
     resolved = {found->column->value, found->names};
   } else if (const std::optional<Resolved> outer = resolve_in(block->outer, path)) {
+    block->uses_outer_column = true;
     resolved = {imported_into(*block, outer->value, location), outer->names};
   } else if (!block_.scope.find_field(path)) {
     resolved = block->scope.find_field(path);
+    if (resolved) block->uses_own_column = true;
   }
   if (!resolved) return std::nullopt;
   if (has_outer_columns(resolved->value))
@@ -130,7 +137,8 @@ const syntax::Item* BlockScope::aliased_item(const syntax::Expr& expression) con
 
 std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) {
   if (expression.kind == syntax::Expr::Kind::Star && !expression.path.empty() && binder_.context().postgres != nullptr) {
-    const std::optional<Expression> row = bind_whole_row(block_.scope, expression.path);
+    block_.uses_own_column = true;
+    const std::optional<Expression> row = bind_whole_row(block_.scope, expression.path, binder_.context());
     return row && block_.grouping != nullptr && !of_rows_ ? block_.grouping->of_groups(*row, expression.location) : row;
   }
   if (of_rows_) return std::nullopt;

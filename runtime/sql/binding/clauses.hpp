@@ -34,8 +34,9 @@ struct Groups {
 };
 Groups bind_group_by(QueryBinder& binder, const GroupClause& clause, Block rows);
 
-/// SELECT DISTINCT and UNION: removes duplicate rows, and keeps the columns.
-RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location);
+/// SELECT DISTINCT and UNION: removes duplicate rows, and keeps the columns. The `correlation` columns are compared as they are, without
+/// postgres_comparison_key(), since each of their values belongs to other rows of the enclosing query.
+RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Location& location, const ColumnList& correlation = {});
 
 /// Binds a From of the kind Window over its bound input. The result's columns have the names that the query refers to.
 RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Block input);

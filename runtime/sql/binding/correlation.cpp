@@ -58,8 +58,8 @@ void Correlation::join_outer_values(const ColumnList& named, const Expression& c
     ties_.push_back({rows::shift_columns(block_.outer->relation->column(named[i]), kOuterColumns), true});
   }
   const ColumnList mapping = inverse_mapping(named, block_.outer->relation->width());
-  JoinClause clause =
-      cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(block_.outer->relation, named), location), location);
+  const RelationPtr values = bind_distinct(binder_, with_columns(block_.outer->relation, named), location, first_columns(named.size()));
+  JoinClause clause = cross_join_of(binder_, block_.relation, values, location);
   clause.condition = rows::rewrite(condition, [&](const Expression& part) -> std::optional<Expression> {
     if (!part.is_column() || part.index() < kOuterColumns) return std::nullopt;
     return Expression::column(width + mapping[part.index() - kOuterColumns], part.type(), std::string(part.name()));

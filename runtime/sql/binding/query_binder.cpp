@@ -292,6 +292,7 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
     }
     inputs[i] = projected(inputs[i], std::move(values), names, query.inputs[i].location);
   }
+  if (query.kind != QueryKind::Union) warn_of_textual_equality(fields, verb, query.location, context_);
   if (query.kind != QueryKind::Union) return BoundQuery::of(bind_except_or_intersect(*this, query, std::move(inputs)));
   const RelationPtr all = union_all(std::move(inputs), query.location);
   return BoundQuery::of(query.all ? all : bind_distinct(*this, all, query.location));
@@ -304,6 +305,7 @@ Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values,
   for (std::size_t i = 0; i < values.size(); ++i) {
     const Expression& value = values[i];
     scope.columns.push_back({table, called[i], value.is_column() ? Expression::column(value.index(), value.type(), called[i]) : value});
+    scope.columns.back().proves_row = !value.type().nullable;
   }
   return scope;
 }

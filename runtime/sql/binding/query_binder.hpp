@@ -44,6 +44,9 @@ struct Block {
   std::shared_ptr<const Grouping> grouping = {};
   /// Maps each column of the enclosing block that was joined in to its column among the rows of `scope`.
   std::map<std::uint32_t, std::uint32_t> imported = {};
+  /// Record where the names of this block and of its subqueries have been found: in this block, or in an enclosing one.
+  mutable bool uses_own_column = false;
+  mutable bool uses_outer_column = false;
 };
 
 /// A decorrelated subquery: `relation` does not refer to the enclosing query. For a row of the enclosing block, the subquery's result is

@@ -17,9 +17,10 @@ struct NamedColumn {
   bool needs_table = false;  // only `t.name` and `t.*` find it, as for one side's copy of a USING column
   /// For a subquery without an alias: the column's table inside the subquery. Using that name gives a notice.
   std::string inner_table = {};
-  // These two are set only on the PostgreSQL port.
+  // These are used only on the PostgreSQL port.
   bool is_padded = false;          // an outer join may lack its table's row
   bool is_function_value = false;  // the only column of a function in FROM, which the function's alias also finds
+  bool proves_row = false;         // it is NULL only if an outer join lacks its table's row
 };
 
 struct Scope {

@@ -327,7 +327,7 @@ BoundQuery SelectBinder::finish() {
   notice_clock_values(binder_, *block_.relation, sort_keys, "ORDER BY", query_.location);
   if (query_.distinct || has_order()) correlation_.settle(query_.location);
   const ColumnList keys = project(sort_keys);
-  if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.location);
+  if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.location, block_.correlation);
   if (has_order()) block_.relation = bind_order(binder_, query_, {block_.relation, keys, block_.correlation});
   if (binder_.outermost_ == &query_ && !keys.empty() && sorts_final_rows(*block_.relation, binder_.settings())) {
     const syntax::Query unlimited{.location = query_.location, .order_by = query_.order_by};

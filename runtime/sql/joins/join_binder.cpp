@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include <weir/rows/calls.hpp>
+#include <weir/rows/simplify.hpp>
 #include <weir/sql/block_scope.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
@@ -51,6 +52,7 @@ class JoinBinder {
     const RelationPtr all_pairs = block.relation;
     clause.condition = bind_join_condition(block, right.scope);
     clause.type = type_of_join(from_.join);
+    const Expression condition = clause.condition;
     if (block.relation == all_pairs) {
       block = block_of(joined(std::move(clause)), right.scope);
     } else if (clause.type != JoinType::Inner) {
@@ -59,6 +61,7 @@ class JoinBinder {
     } else {
       block.relation = filtered(block.relation, clause.condition, from_.location);
     }
+    if (binder_.context().postgres != nullptr) mark_matched_columns(block.scope, condition);
     merge_common_columns(block.scope, right.scope);
     return block;
   }
@@ -79,6 +82,16 @@ class JoinBinder {
   Block block_of(RelationPtr relation, const Scope& right) const {
     Scope scope = Scope::joined(left_.scope, right, left_.relation->width(), relation->columns(), from_.location);
     return {std::move(relation), std::move(scope), outer_};
+  }
+
+  /// Marks the columns that cannot be NULL in the rows that a side contributes, because the condition needs their values.
+  void mark_matched_columns(Scope& scope, const Expression& condition) const {
+    for (NamedColumn& column : scope.columns) {
+      if (!column.value.is_column()) continue;
+      const std::uint32_t index = column.value.index();
+      if (rows::preserves(type_of_join(from_.join), index < left_.relation->width() ? kLeftSide : kRightSide)) continue;
+      column.proves_row = column.proves_row || rows::rejects_nulls(condition, index, index + 1);
+    }
   }
 
   void refuse_subquery_in_outer_join() const {

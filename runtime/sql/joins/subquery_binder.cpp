@@ -96,11 +96,13 @@ class SubqueryBinder {
     const bool ordered = comparison().starts_with('>') || comparison() == "<" || comparison() == "<=";
     const Expression& value = subquery_.values.front();
     const Expression compared = compared_with(subquery_.values);
-    if (!ordered || !subquery_.condition.is_true() || !is_inner(value) || value.type().is_nested())
+    if (!ordered || !subquery_.condition.is_true() || !is_inner(value) || value.type().is_nested() ||
+        postgres_oid(value.type()) == oids::kJsonb)
       return {subquery_.relation, rows::all_of({subquery_.condition, compared})};
     // Comparing with the minimum or the maximum is equivalent, and avoids comparing every pair.
     const auto kind = comparison().starts_with('>') ? rows::AggregateKind::Min : rows::AggregateKind::Max;
-    const BoundAggregate extreme = aggregate_of(kind, {rows::shift_columns(value, -std::int64_t{first_inner_})}, node_.location);
+    BoundAggregate extreme = aggregate_of(kind, {rows::shift_columns(value, -std::int64_t{first_inner_})}, node_.location);
+    extreme.call.has_postgres_reals = binder_.context().dialect == Dialect::Postgres && value.type().is_real();
     const RelationPtr relation = grouped(binder_, subquery_.relation, {{}, {extreme}, node_.location});
     return {relation, compared_with({rows::shift_columns(relation->column(0), first_inner_)})};
   }

@@ -96,7 +96,8 @@ rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& mappi
 }
 
 std::string identity_of(const rows::AggregateCall& call) {
-  return call.identity + "(" + identity_of(columns_of(call)) + ")" + (call.overflow_fails ? " fails" : "");
+  return call.identity + "(" + identity_of(columns_of(call)) + ")" + (call.overflow_fails ? " fails" : "") +
+         (call.has_postgres_reals ? " postgres" : "");
 }
 
 OverWindow::OverWindow(const RelationPtr& input, Spec spec, const Location& location)

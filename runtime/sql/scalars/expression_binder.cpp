@@ -245,6 +245,10 @@ class ExpressionBinder {
 
 bool ExpressionContext::follows_postgres() const { return postgres != nullptr && !postgres->order.is_legacy; }
 
+void ExpressionContext::warn_of_difference(const Location& location, const std::string& message) const {
+  if (postgres->warnings.insert(message).second && notices != nullptr) notices->push_back({location, message});
+}
+
 rows::Session session_of(const ScriptSettings& settings) {
   auto zone = rows::TimeZone::named(settings.time_zone);
   if (!zone) {

@@ -41,6 +41,8 @@ struct ExpressionContext {
 
   /// Returns true on the PostgreSQL port, unless the session has the legacy dialect.
   bool follows_postgres() const;
+  /// Tells the author of a query or a view of the PostgreSQL port that its result may differ from PostgreSQL's.
+  void warn_of_difference(const Location& location, const std::string& message) const;
 };
 
 /// Reads the time zone's rules.

@@ -233,6 +233,14 @@ void append_lower(std::string& out, std::string_view text) {
   }
 }
 
+void append_simple_upper(std::string& out, std::string_view text) {
+  while (!text.empty()) append(out, towupper_l(take(text), unicode_locale()));
+}
+
+void append_simple_lower(std::string& out, std::string_view text) {
+  while (!text.empty()) append(out, towlower_l(take(text), unicode_locale()));
+}
+
 int compare_as_utf16(std::string_view a, std::string_view b) {
   const auto [in_a, in_b] = std::ranges::mismatch(a, b);
   if (in_a == a.end() || in_b == b.end()) return (in_a != a.end() ? 1 : 0) - (in_b != b.end() ? 1 : 0);

@@ -67,6 +67,9 @@ bool starts_without_case(std::string_view text, std::string_view ascii_start);
 /// Uses Unicode's language-independent rules: ß becomes SS, and Σ at the end of a word becomes ς.
 void append_upper(std::string& out, std::string_view text);
 void append_lower(std::string& out, std::string_view text);
+/// These map each character to one character, as the C library does, so ß stays as it is.
+void append_simple_upper(std::string& out, std::string_view text);
+void append_simple_lower(std::string& out, std::string_view text);
 
 /// Three-way comparison in the order of Java's strings, which is that of UTF-16.
 int compare_as_utf16(std::string_view a, std::string_view b);

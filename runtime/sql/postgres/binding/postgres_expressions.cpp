@@ -281,8 +281,11 @@ rows::Expression bind_postgres_call(const syntax::Expr& call, const std::functio
 rows::Expression finish_postgres_aggregate(const syntax::Expr& call, const rows::Expression& value, const ExpressionContext& context) {
   if (context.follows_postgres() && (call.is_call("NTILE") || call.is_call("GROUPING")))
     return rows::cast_to(value, data_type_of(oids::kInt4), context.session);
-  if ((!call.is_call("SUM") && !call.is_call("AVG")) || value.type().id != rows::TypeId::Array) return value;
-  return at_location(call.location, [&] { return of_postgres::expand('$' + call.text + "(a)", {value}, context); });
+  const bool reduces = call.is_call("SUM") || call.is_call("AVG");
+  if ((!reduces && !call.is_call("ARRAY_AGG")) || value.type().id != rows::TypeId::Array) return value;
+  rows::Expression array = call.distinct ? without_equal_elements(value) : value;
+  if (!reduces) return array;
+  return at_location(call.location, [&] { return of_postgres::expand('$' + call.text + "(a)", {array}, context); });
 }
 
 rows::Expression as_flink_constant(const rows::Expression& constant) {

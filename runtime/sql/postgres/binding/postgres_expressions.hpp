@@ -21,7 +21,8 @@ bool is_postgres_call(const syntax::Expr& call, const ExpressionContext& context
 rows::Expression bind_postgres_call(const syntax::Expr& call, const std::function<rows::Expression(const syntax::Expr&)>& bind,
                                     const ExpressionContext& context);
 
-/// SUM and AVG of intervals collect an array, which this reduces. NTILE and GROUPING become integers. Other values are unchanged.
+/// SUM and AVG of intervals collect an array, which this reduces. DISTINCT is completed for the arrays of these and of ARRAY_AGG.
+/// NTILE and GROUPING become integers. Other values are unchanged.
 rows::Expression finish_postgres_aggregate(const syntax::Expr& call, const rows::Expression& value, const ExpressionContext& context);
 /// Converts a constant interval to Flink's type, for windows and frames. Any other constant is returned unchanged.
 rows::Expression as_flink_constant(const rows::Expression& constant);

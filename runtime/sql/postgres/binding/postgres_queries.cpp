@@ -70,14 +70,19 @@ BoundCalls bind_set_returning_calls(QueryBinder& binder, const std::vector<synta
   return values;
 }
 
-std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path) {
+std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path, const ExpressionContext& context) {
   const std::vector<const NamedColumn*> columns = scope.star(path);
   if (columns.empty()) return std::nullopt;
   Expressions values = mapped(columns, [](const NamedColumn* column) { return column->value; });
   const auto type =
       rows::DataType::row(mapped(columns, [](const NamedColumn* column) { return rows::Field{column->name, column->value.type()}; }));
-  if (columns.front()->is_padded) return kPaddedRow.typed_call(std::move(values), type, {});
-  return rows::make_call("ROW", std::move(values), {}).with_type(type);
+  if (!columns.front()->is_padded) return rows::make_call("ROW", std::move(values), {}).with_type(type);
+  if (std::ranges::none_of(columns, &NamedColumn::proves_row)) {
+    context.warn_of_difference(
+        syntax::location_of(path),
+        "a row of " + path.back().text + " whose columns are all NULL counts as missing from the outer join, unlike in PostgreSQL");
+  }
+  return kPaddedRow.typed_call(std::move(values), type, {});
 }
 
 void mark_padded_tables(Scope& scope, const syntax::From& join) {

@@ -15,7 +15,7 @@ RelationPtr bind_system_table(QueryBinder& binder, const syntax::Path& path);
 BoundCalls bind_set_returning_calls(QueryBinder& binder, const std::vector<syntax::Item>& items, Block& block);
 
 /// Binds the name of a table as a ROW of its columns, as in row_to_json(t).
-std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path);
+std::optional<Expression> bind_whole_row(const Scope& scope, const syntax::Path& path, const ExpressionContext& context);
 
 /// Marks the columns of the tables that a join pads with NULLs, for bind_whole_row().
 void mark_padded_tables(Scope& scope, const syntax::From& join);

@@ -7,6 +7,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/postgres_functions.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_routine.hpp>
 #include <weir/sql/values.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -85,6 +86,7 @@ RelationPtr evaluate_recursion(QueryBinder& binder, const syntax::NamedQuery& na
                                const std::function<RelationPtr(RelationPtr)>& bind_step) {
   binder.context().postgres->require_session("a recursive query");
   const rows::Fields fields = unconstrained(rows::DataType::row(start->fields())).fields;
+  if (!named.query->all) warn_of_textual_equality(fields, "a recursive UNION", named.name.location, binder.context());
   std::vector<Expressions> all;
   std::vector<Expressions> latest;
   std::unordered_set<std::string> seen;

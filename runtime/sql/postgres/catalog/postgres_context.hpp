@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <list>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,7 @@ struct PostgresContext {
   bool has_session = true;  // false for a materialized view
 
   std::vector<PostgresAssignment> assignments = {};
+  std::set<std::string> warnings = {};     // for the client, about results that may differ from PostgreSQL's
   std::list<ScriptText> definitions = {};  // the texts of the built-in views and functions that the query uses
 
   /// Throws CallError unless there is a session. `what` is the feature that needs one.

@@ -12,7 +12,8 @@
 namespace weir::sql::of_postgres {
 namespace {
 
-/// Binds a routine whose first two arguments are arrays, which get a common type.
+/// Binds a routine whose first two arguments are arrays, which get a common type. Unless it returns their elements, it receives their
+/// comparison keys.
 template <const Routine& Target>
 Expression with_common_type(const Expressions& given, const ExpressionContext& context) {
   Expressions arguments = given;
@@ -21,7 +22,10 @@ Expression with_common_type(const Expressions& given, const ExpressionContext& c
   }
   const std::optional<DataType> common = postgres_common_type(arguments[0].type(), arguments[1].type());
   if (!common || common->id != Array) throw CallError(sqlstate::kDatatypeMismatch, "the operands need to be arrays of a common type");
-  for (const std::size_t i : {0U, 1U}) arguments[i] = cast_to(arguments[i], *common, context.session);
+  for (const std::size_t i : {0U, 1U}) {
+    arguments[i] = cast_to(arguments[i], *common, context.session);
+    if (Target.result != "a") arguments[i] = postgres_comparison_key(arguments[i]);
+  }
   return Target.call(std::move(arguments), context);
 }
 
@@ -67,7 +71,9 @@ Datum array_positions(const Arguments& in) {
 
 Datum array_replace(const Arguments& in) {
   Datums all = in[0].parts();
-  std::ranges::replace(all, in[1].parts().at(0), in[1].parts().at(1));
+  const auto key_of = [&](const Datum& element) { return postgres_comparison_key(element, in.type(0).element()); };
+  const Datum wanted = key_of(in[1].parts().at(0));
+  std::ranges::replace_if(all, [&](const Datum& element) { return key_of(element) == wanted; }, in[1].parts().at(1));
   return Datum::of_parts(std::move(all));
 }
 
@@ -143,6 +149,26 @@ Expression bind_numeric_series(const Expressions& given, const ExpressionContext
   return kSeries.typed_call(arguments, DataType::array(type), context.session);
 }
 
+void append_innermost(const Datum& value, const DataType& type, Datums& out) {
+  if (type.id != Array) return out.push_back(value);
+  if (value.is_null()) return;
+  for (const Datum& part : value.parts()) append_innermost(part, type.element(), out);
+}
+
+Datum flat_array(const Arguments& in) {
+  Datums all;
+  append_innermost(in[0], in.type(0), all);
+  return Datum::of_parts(std::move(all));
+}
+
+/// Turns a nested array into an array of its innermost elements. Other values are unchanged.
+Expression bind_flat(const Expressions& arguments, const ExpressionContext& context) {
+  static constexpr Routine kFlat{"$flat", "", "", &flat_array};
+  const DataType* innermost = &arguments[0].type();
+  while (innermost->id == Array && innermost->element().id == Array) innermost = &innermost->element();
+  return innermost == &arguments[0].type() ? arguments[0] : kFlat.typed_call(arguments, *innermost, context.session);
+}
+
 Datum zip_arrays(const Arguments& in) {
   std::vector<Datums> all;
   for (std::size_t i = 0; i < in.size(); ++i) {
@@ -205,7 +231,8 @@ Datum join_delimited(const Arguments& in) {
 
 /// The position of the first element of the longest run in a sorted array.
 Datum mode_position(const Arguments& in) {
-  const Datums& all = in[0].parts();
+  const Datum keys = postgres_comparison_key(in[0], in.type(0));
+  const Datums& all = keys.parts();
   std::size_t best = 0;
   for (std::size_t at = 0, length = 0; at < all.size(); ++at) {
     if (all[at] == all[at - length]) best = at - length++;
@@ -255,6 +282,7 @@ constexpr Routine kArrayRoutines[] = {
     {"generate_subscripts", "anyarray int4", "$series(1, array_length(a, b))"},
     {"_pg_expandarray", "anyarray", &bind_expand_array},
     {"$zip", "anyarray anyarray*", &bind_zip},
+    {"$flat", "any", &bind_flat},
 
     {"$sorted", "anyarray text", &bind_sorted},
     {"$sort_key", "any", [](const Expressions& values, const ExpressionContext& context) { return postgres_sort_key(values[0], context); }},

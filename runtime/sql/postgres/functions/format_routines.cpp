@@ -16,6 +16,7 @@ struct TimeFields {
   std::int64_t clock = 0;  // microseconds
   std::int64_t offset_minutes = 0;
   std::string zone = {};
+  bool is_interval = false;
 };
 
 struct TemplateField {
@@ -156,17 +157,34 @@ std::string in_case_of(std::string_view written, const std::string& word) {
   return ascii::is_lower(written[0]) ? ascii::lowercase(word) : ascii::is_lower(written[1]) ? word : in_capitals(word);
 }
 
+/// Whether a field has a meaning without a calendar and a time zone.
+bool is_field_of_interval(std::string_view name) {
+  static const std::vector<std::string_view> kOthers = words_in("MM DD MI MS US AM PM A.M. P.M.");
+  return name[0] == 'Y' || name[0] == 'H' || name[0] == 'S' || name[0] == 'F' || std::ranges::count(kOthers, name) > 0;
+}
+
+/// PostgreSQL always pads a fraction of a second. It counts a minus sign as a digit in a fraction and in days, and leaves room for one in
+/// all negative hours.
+std::size_t least_digits(const TemplatePart& part, const TimeFields& time, std::int64_t number) {
+  const std::string_view name = part.field->name;
+  const bool is_fraction = name == "MS" || name == "US" || name.starts_with("FF");
+  if (!part.is_padded && !is_fraction) return 1;
+  if (number < 0 && (is_fraction || name == "DD")) return part.field->digits - 1;
+  return number > 0 && name.starts_with("HH") && time.clock <= -kMicrosPerHour ? 3 : part.field->digits;
+}
+
 Datum format_time(const TimeFields& time, std::string_view pattern) {
   std::string out;
   for (TextInput in{pattern}; !in.rest.empty();) {
     const TemplatePart part = take_template_part(in);
+    if (part.field != nullptr && time.is_interval && !is_field_of_interval(part.field->name)) refuse_template(part.text);
     if (part.field == nullptr || part.field->number == nullptr) {
       out += part.field == nullptr ? std::string(part.text) : in_case_of(part.text, text_field(part, time));
       continue;
     }
     const std::int64_t number = part.field->number(time);
-    append_zero_padded(out, number, part.is_padded ? part.field->digits : 1);
-    const std::int64_t last = number / 10 % 10 == 1 ? 0 : number % 10;
+    append_zero_padded(out, number, least_digits(part, time, number));
+    const std::int64_t last = std::abs(number) / 10 % 10 == 1 ? 0 : std::abs(number) % 10;
     if (!part.ordinal.empty()) out += in_case_of(part.ordinal, last == 1 ? "st" : last == 2 ? "nd" : last == 3 ? "rd" : "th");
   }
   return pattern.empty() ? Datum() : datum(out);
@@ -182,7 +200,7 @@ Datum format_timestamp(const Arguments& in) {
 Datum format_interval(const Arguments& in) {
   const auto [months, days, micros] = in.interval(0);
   const CivilDate date{static_cast<std::int32_t>(months / 12), static_cast<std::int32_t>(months % 12), static_cast<std::int32_t>(days)};
-  return format_time({date, 0, micros}, in.text(1));
+  return format_time({.date = date, .clock = micros, .is_interval = true}, in.text(1));
 }
 
 using ParsedFields = std::map<std::string_view, int>;

@@ -30,11 +30,7 @@ std::string sortable_json(const JsonValue& value) {
   return key;
 }
 
-/// An empty array at the top level sorts before all other values.
-Datum jsonb_key(const Arguments& in) {
-  JsonDocument document;
-  return datum(in.text(0) == "[]" ? "" : sortable_json(parse_postgres_json(document, in.text(0))));
-}
+Datum jsonb_key(const Arguments& in) { return datum(sortable_jsonb(in.text(0))); }
 
 bool json_contains(const JsonValue& whole, const JsonValue& wanted) {
   if (whole.is_scalar() && wanted.is_scalar()) return sortable_json(whole) == sortable_json(wanted);
@@ -109,6 +105,12 @@ constexpr Routine kJsonbRoutines[] = {
 };
 
 }  // namespace
+
+/// An empty array at the top level sorts before all other values.
+std::string sortable_jsonb(std::string_view jsonb) {
+  JsonDocument document;
+  return jsonb == "[]" ? "" : sortable_json(parse_postgres_json(document, jsonb));
+}
 
 std::span<const Routine> jsonb_routines() { return kJsonbRoutines; }
 

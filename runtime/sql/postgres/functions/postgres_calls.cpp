@@ -10,6 +10,7 @@
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/postgres_functions.hpp>
 #include <weir/sql/postgres_input.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/type_names.hpp>
 
 namespace weir::sql {
@@ -58,6 +59,17 @@ void type_text_constants(std::string_view name, Expressions& arguments, const ro
   const DataType type = typed->type();
   if (!has_operands_of_one_type(name) && !(is_arithmetic_operator(name) && type.is_number())) return;
   for (Expression& argument : arguments) argument = postgres_input(argument, type, session);
+}
+
+/// Replaces the operands that a call compares by their comparison keys, provided that all of them have one.
+void use_comparison_keys(std::string_view name, Expressions& arguments) {
+  std::vector<Expression*> compared;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const bool is_case_operand = name == "CASE OF" && (i == 0 || (i % 2 == 1 && i + 1 < arguments.size()));
+    if ((is_case_operand || is_comparison_operator(name)) && arguments[i].type().id != TypeId::Null) compared.push_back(&arguments[i]);
+  }
+  if (!std::ranges::all_of(compared, [](const Expression* operand) { return needs_comparison_key(operand->type()); })) return;
+  for (Expression* operand : compared) *operand = postgres_comparison_key(*operand);
 }
 
 /// Flink's `=` casts both sides to a DECIMAL of at most 38 digits, which can round one of them.
@@ -148,6 +160,7 @@ std::optional<Expressions> postgres_elements_of(const Expression& array) {
 
 Expression postgres_call(std::string_view name, Expressions arguments, const rows::Session& session) {
   if (arguments.empty()) return postgres_function(name, {}, session);
+  use_comparison_keys(name, arguments);
   type_text_constants(name, arguments, session);
   if (name == "NULLIF" && arguments.size() == 2)
     return rows::if_else(postgres_call("=", arguments, session), rows::null_of(arguments[0].type()), arguments[0], session);
@@ -189,6 +202,7 @@ Expression postgres_cast(const Expression& value, const syntax::TypeName& name, 
   if (type.id == TypeId::Decimal && name.numbers.empty())
     type = from.is_exact() ? rows::as_decimal(from) : DataType::of(TypeId::Decimal, kMaxPrecision, kNumericScale);
   if (type.id == TypeId::Decimal && from.is_real()) input = postgres_function("SIGNIFICANT DIGITS", {input}, session);
+  if (type.id == TypeId::Float && from.id == TypeId::Double) input = postgres_function("AS REAL", {input}, session);
   if (type.id == TypeId::TimestampLtz && from.id == TypeId::Timestamp) input = postgres_function("AS INSTANT", {input}, session);
   if (type.id == TypeId::VarChar && from.id != TypeId::Boolean) input = postgres_function("AS TEXT", {input}, session);
   if (type.is_integer() && from.is_number() && !from.is_integer()) {

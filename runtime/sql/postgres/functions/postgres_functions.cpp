@@ -6,8 +6,10 @@
 
 #include <weir/rows/operator_tables.hpp>
 #include <weir/rows/type_rules.hpp>
+#include <weir/sql/postgres_keys.hpp>
 #include <weir/sql/postgres_output.hpp>
 #include <weir/sql/postgres_overrides.hpp>
+#include <weir/sql/postgres_routine.hpp>
 
 namespace weir::sql {
 namespace of_postgres {
@@ -50,6 +52,24 @@ Call& unify_elements(Call& call) {
 
 Expression bind_append(Call& call) { return flink(call, "COALESCE", {flink(unify_elements(call)), flink(call, "ARRAY", {call[1]})}); }
 
+Datum without_element(const Arguments& in) {
+  if (in[0].is_null()) return {};
+  const Datum key = postgres_comparison_key(in[1], in.type(1));
+  Datums kept = in[0].parts();
+  std::erase_if(kept, [&](const Datum& element) { return postgres_comparison_key(element, in.type(1)) == key; });
+  return Datum::of_parts(std::move(kept));
+}
+
+Expression bind_array_remove(Call& call) {
+  static constexpr Routine kRemove{"array_remove", "", "", &without_element, kSeesNulls};
+  return needs_comparison_key(unify_elements(call).type(0)) ? kRemove.typed_call(call.arguments(), call.type(0), {}) : flink(call);
+}
+
+Expression bind_array_position(Call& call) {
+  for (Expression& argument : unify_elements(call).arguments()) argument = postgres_comparison_key(argument);
+  return or_null(call, Int);
+}
+
 Vector array_position(const Operands& in) {
   const Vector& arrays = in[0].vector();
   return built_by_row(in, [&](Vector& out, std::size_t row) {
@@ -70,8 +90,8 @@ Expression bind_cardinality(Call& call) {
 
 constexpr std::array kOtherOverrides{
     Function{"ARRAY_APPEND", &bind_append},
-    Function{"ARRAY_REMOVE", [](Call& call) { return flink(unify_elements(call)); }},
-    Function{"ARRAY_POSITION", [](Call& call) { return or_null(unify_elements(call), Int); }, &by_batch<&array_position>, kSeesNulls},
+    Function{"ARRAY_REMOVE", &bind_array_remove},
+    Function{"ARRAY_POSITION", &bind_array_position, &by_batch<&array_position>, kSeesNulls},
     Function{"CARDINALITY", &bind_cardinality},
     Function{"AS TEXT", &bind_text, &by_batch<&value_text>},
 };

@@ -13,6 +13,7 @@ namespace weir::sql {
 /// Like make_call(), but with PostgreSQL's definition of the function if it differs. These internal functions are also available:
 ///
 ///   AS INSTANT (timestamp)        a TIMESTAMP_LTZ; a local time that occurs twice is the later instant
+///   AS REAL (double)              a FLOAT; it fails if the value is too large
 ///   AS TEXT (number or time)      PostgreSQL's text of the value
 ///   SIGNIFICANT DIGITS (real)     the text of the 6 or 15 digits that a cast to numeric keeps
 ///   SORT KEY (real)               a BIGINT in the same order, in which NaN equals itself and is the greatest value

@@ -2,6 +2,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <functional>
 #include <limits>
 
 #include <weir/rows/operator_tables.hpp>
@@ -24,10 +25,34 @@ double round_half_even(double value) { return std::nearbyint(value); }
 
 constexpr const char* kFractionOfMonth = "PostgreSQL converts a fraction of a month to days, which Weir does not support";
 
-Expression bind_product(Call& call) {
+/// Binds `+`, `-` and `*`. Only those of floating-point numbers have their own kernel.
+Expression bind_sum_or_product(Call& call) {
   Expression result = flink(call);
-  if (result.type().id == IntervalMonths && !call.type(0).is_integer() && !call.type(1).is_integer())
+  if (call.function().name == "*" && result.type().id == IntervalMonths && !call.type(0).is_integer() && !call.type(1).is_integer())
     throw CallError(sqlstate::kFeatureNotSupported, kFractionOfMonth);
+  if (call.size() != 2 || !result.type().is_real() || result.is_null()) return result;
+  return call.cast(0, result.type()).cast(1, result.type()).returns(result.type());
+}
+
+[[noreturn]] void fail_real_overflow() { throw ValueError(sqlstate::kNumericOutOfRange, "the floating-point value is out of range"); }
+
+template <class Operation, class Real>
+KernelPtr checked_real_kernel() {
+  return each_row<Real, Real, Real>([](Real a, Real b) {
+    const Real result = Operation()(a, b);
+    if (std::isinf(result) && std::isfinite(a) && std::isfinite(b)) fail_real_overflow();
+    return result;
+  });
+}
+
+template <class Operation>
+KernelPtr sum_or_product_kernel(const Expression& call) {
+  return call.type().id == Float ? checked_real_kernel<Operation, float>() : checked_real_kernel<Operation, double>();
+}
+
+float checked_float(double value) {
+  const auto result = static_cast<float>(value);
+  if (std::isinf(result) && std::isfinite(value)) fail_real_overflow();
   return result;
 }
 
@@ -98,7 +123,9 @@ constexpr std::array kNumberOverrides{
     Function{"FLOOR", &bind_rounding},
     Function{"CEIL", &bind_rounding},
     Function{"SIGN", &bind_rounding},
-    Function{"*", &bind_product},
+    Function{"+", &bind_sum_or_product, &sum_or_product_kernel<std::plus<>>},
+    Function{"-", &bind_sum_or_product, &sum_or_product_kernel<std::minus<>>},
+    Function{"*", &bind_sum_or_product, &sum_or_product_kernel<std::multiplies<>>},
     finite_function("/"),
     finite_function("POWER"),
     finite_function("SQRT"),
@@ -110,6 +137,7 @@ constexpr std::array kNumberOverrides{
     finite_function("ACOS"),
     Function{"GREATEST", &bind_extreme, &by_batch<&extreme<1>>, kSeesNulls},
     Function{"LEAST", &bind_extreme, &by_batch<&extreme<-1>>, kSeesNulls},
+    Function{"AS REAL", &gives<Float, Double>, &by_row<&checked_float>},
     Function{"SIGNIFICANT DIGITS", [](Call& call) { return call.returns(VarChar); }, &digits_kernel},
     Function{"SORT KEY", &gives<BigInt, Double>, &by_row<&measure_of_real>},
 };

@@ -113,6 +113,8 @@ Expression expand(std::string_view expression, const Expressions& arguments, con
 /// Returns true for a string literal, a NULL and an untyped parameter, which take their types from their context.
 inline bool is_untyped(const Expression& value) { return value.is_constant() && (value.type().id == Char || value.type().id == Null); }
 DataType type_called(std::string_view name);
+/// Returns a string that compares like the jsonb value.
+std::string sortable_jsonb(std::string_view jsonb);
 std::vector<std::string_view> words_in(std::string_view text);
 
 /// The most rows that one call of generate_series returns. They are held in memory.

@@ -64,12 +64,21 @@ bool character_of(std::string& out, std::int32_t code) {
   return true;
 }
 
+Expression bind_letter_case(Call& call) { return call.returns(call.takes({VarChar}).type(0)); }
+
+template <char (*Ascii)(char), void (*AppendAny)(std::string&, std::string_view)>
+bool in_letter_case(std::string& out, std::string_view text) {
+  if (characters::is_ascii(text)) std::ranges::transform(text, out.assign(text).begin(), Ascii);
+  else AppendAny(out, text);
+  return true;
+}
+
 KernelPtr initcap_kernel(const Expression& /*call*/) {
   return each_row<Text, Text>([parts = Regex(R"((?s)(.)((?<=[\p{L}\p{Nd}])[\p{L}\p{Nd}]*|))")](std::string_view text) mutable {
     std::string out;
     for (bool found = parts.find(text); found; found = parts.find_next()) {
-      characters::append_upper(out, parts.group(1).value_or(""));
-      characters::append_lower(out, parts.group(2).value_or(""));
+      characters::append_simple_upper(out, parts.group(1).value_or(""));
+      characters::append_simple_lower(out, parts.group(2).value_or(""));
     }
     return Text(out);
   });
@@ -102,7 +111,7 @@ Expression bind_like(Call& call) {
 }
 
 Expression bind_ilike(Call& call) {
-  for (Expression& argument : call.arguments()) argument = flink(call, "LOWER", {argument});
+  for (Expression& argument : call.arguments()) argument = postgres_function("LOWER", {argument}, call.session());
   return postgres_function("LIKE", call.arguments(), call.session());
 }
 
@@ -177,6 +186,8 @@ constexpr std::array kTextOverrides{
     Function{"RPAD", &gives<VarChar, VarChar, Int, VarChar>, &by_row<&pad<false>>},
     Function{"ASCII", &gives<Int, VarChar>, &by_row<&code_point>},
     Function{"CHR", &gives<VarChar, Int>, &by_row<&character_of>},
+    Function{"UPPER", &bind_letter_case, &by_row<&in_letter_case<&characters::upper, &characters::append_simple_upper>>},
+    Function{"LOWER", &bind_letter_case, &by_row<&in_letter_case<&characters::lower, &characters::append_simple_lower>>},
     Function{"INITCAP", &gives<VarChar, VarChar>, &initcap_kernel},
     Function{"CONCAT", &bind_concat},
     Function{"REPLACE", &bind_replace},

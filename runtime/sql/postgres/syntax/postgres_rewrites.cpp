@@ -100,6 +100,14 @@ void order_interval_arguments(Expr& call) {
   }
 }
 
+/// A string literal and a parameter are never nested arrays, and must stay untyped.
+void flatten_arguments(Expr& unnest) {
+  for (Expr& array : unnest.arguments) {
+    const Location location = array.location;
+    if (array.kind != Expr::Kind::Text && array.kind != Expr::Kind::Parameter) array = operation("$FLAT", location, std::move(array));
+  }
+}
+
 std::string column_name_of(const Item& item) { return item.alias.text.empty() ? postgres_column_name(item.value) : item.alias.text; }
 
 /// The name of a column or a function, which outranks the name of a type or `case`. Empty if there is none.
@@ -153,6 +161,7 @@ Expr rewrite_postgres_call(TokenCursor& cursor, Expr call, std::vector<SortKey> 
     throw SqlError(sqlstate::kFeatureNotSupported, call.location, "Weir does not support ORDER BY in " + call.text);
   if (call.text == "NTH_VALUE" && call.over) return nth_of_frame(std::move(call));
   if (call.text == "MAKE_INTERVAL") order_interval_arguments(call);
+  if (call.text == "UNNEST" && cursor.grammar() == Grammar::Postgres) flatten_arguments(call);
   if (call.text == "UNNEST" && call.arguments.size() > 1) call.text = "$ZIP";
   else if (!calls_one_of(call, kSetReturningFunctions)) return call;
   return wrapped("UNNEST", std::move(call));
