@@ -41,6 +41,7 @@ bool MirrorTransaction::run(const ReadParcels& read) {
 
 bool MirrorTransaction::write(const ReadParcels& read) {
   target_.catalog.refresh();
+  target_.catalog.identify_after_reading();
   holds_.emplace(target_, backlog_.read_holds(), knowledge_.mirror);
   if (knowledge_.has_met_lock) target_.database.shorten_lock_waits();
   target_.database.run("SAVEPOINT weir_mirror");
@@ -161,7 +162,6 @@ bool MirrorTransaction::plan_ddl(const std::vector<SchemaEvent>& events) {
   }
   if (knowledge_.faults.size() > known_faults) return false;
   alter(evolution.take_statements());
-  target_.catalog.identify_tables();
   return true;
 }
 
@@ -181,6 +181,7 @@ void MirrorTransaction::finish() {
 void MirrorTransaction::alter(const std::vector<TableStatement>& statements) {
   target_.catalog.save();
   if (!statements.empty()) target_.database.alter(statements);
+  target_.catalog.identify_tables();
 }
 
 std::uint64_t MirrorTransaction::take(const Parcel& parcel) {

@@ -66,24 +66,32 @@ std::vector<TableStatement> SchemaEvolution::take_statements() {
   return ddl_.take();
 }
 
+/// A complete copy also changes the table whose name it takes. The identities are recorded again after the DDL.
 void SchemaEvolution::verify_tables(const SchemaEvent& event) {
   if (event.keeps_version() && event.action != DatabaseAction::CopyEnd) return;
   std::vector<TargetTable*> tables = target_.catalog.tables_of(event.table.id);
   if (TargetTable* outdated = target_.catalog.outdated_table_of(event.table.id)) tables.push_back(outdated);
+  if (event.action == DatabaseAction::CopyEnd) {
+    const TargetName name = dialect_.table_name(event.table.definition);
+    if (TargetTable* recent = find_recent_holder(target_.catalog, name, event.table.version)) tables.push_back(recent);
+    for (auto& [id, table] : target_.catalog.tables) {
+      if (table.stored_as == name) tables.push_back(&table);
+    }
+  }
   for (TargetTable* table : tables) {
     if (table->status == Status::Dropped || created_.contains(table->id) || !verified_.insert(table->id).second) continue;
     if (is_replaced(*table) && has_protected_rows(table->stored_as))
       refuse(table->stored_as,
-             "has replaced the table that the mirror wrote; put that table back, or set 'sink.existing-rows' = 'replace' to give this one "
-             "to the mirror");
-    table->identity = target_.database.identity_of(table->stored_as);
+             "has replaced the table that the mirror wrote, or was rebuilt; put that table back, or set 'sink.existing-rows' = 'replace' "
+             "to give this one to the mirror");
+    table->identity.clear();
   }
 }
 
 bool SchemaEvolution::is_replaced(const TargetTable& table) {
   if (table.identity.empty()) return false;
   const std::string current = target_.database.identity_of(table.stored_as);
-  return current != table.identity && current.starts_with(table.identity.substr(0, table.identity.find('/') + 1));
+  return current != table.identity && current.starts_with(scope_of_identity(table.identity));
 }
 
 bool SchemaEvolution::has_protected_rows(const TargetName& name) {

@@ -36,6 +36,8 @@ std::uint64_t entry_checksum(const std::string& entry) { return hash_bytes(entry
 
 }  // namespace
 
+std::string scope_of_identity(const std::string& identity) { return identity.substr(0, identity.find('/') + 1); }
+
 TargetTable table_of_entry(SchemaVersion id, const std::string& entry) {
   const std::string bytes = bytes_from_base64(entry).value_or("");
   std::string_view row = bytes;
@@ -65,7 +67,7 @@ void TargetCatalog::refresh() {
   std::uint64_t sum = 0;
   for (const auto& [id, checksum] : checksums_) sum += checksum;
   if (!is_stale_ && database_.run("SELECT SUM(checksum) FROM " + catalog).at(0).at(0).value_or("0") == std::to_string(sum)) return;
-  is_stale_ = false;
+  is_stale_ = is_identified_ = false;
   tables.clear();
   by_source_.clear();
   checksums_.clear();
@@ -91,10 +93,22 @@ void TargetCatalog::save() {
   for (const auto& [id, checksum] : stored) database_.run(deletion(id));
 }
 
-void TargetCatalog::identify_tables() {
+void TargetCatalog::identify_tables(const std::string& scope) {
+  const std::map<SchemaVersion, std::string> unfinished = database_.failed_alterations();
+  bool has_changed = false;
   for (auto& [id, table] : tables) {
-    if (table.identity.empty() && table.status != TargetTable::Status::Dropped) table.identity = database_.identity_of(table.stored_as);
+    const bool is_known = !table.identity.empty() && table.identity.starts_with(scope);
+    if (is_known || table.status == TargetTable::Status::Dropped || unfinished.contains(table.source.id)) continue;
+    std::string identity = database_.identity_of(table.stored_as);
+    if (identity.empty()) continue;
+    table.identity = std::move(identity);
+    has_changed = true;
   }
+  if (has_changed) save();
+}
+
+void TargetCatalog::identify_after_reading() {
+  if (!std::exchange(is_identified_, true)) identify_tables(scope_of_identity(database_.identity_of({"", database_.properties().catalog})));
 }
 
 TargetTable& TargetCatalog::add(TargetTable table) {

@@ -28,7 +28,7 @@ struct TargetTable {
   bool has_ended = false;           // it gets no more rows
   SourceTable source = {};          // as of the rows that are written
   TableDefinition definition = {};  // with the target's names, and with the source's types and column IDs
-  std::string identity = {};        // see TargetDatabase::identity_of(); empty until the table exists
+  std::string identity = {};        // see TargetDatabase::identity_of(); empty while its DDL is pending
   bool is_incomplete = false;       // its copy has not ended
   bool has_truncated_rows = false;  // among the current ones
   TargetName stored_as = {};        // its present name
@@ -42,6 +42,9 @@ struct TargetTable {
   bool is_hidden() const { return stored_as.name == hidden_name().name; }
 };
 
+/// The beginning of an identity, with its slash.
+std::string scope_of_identity(const std::string& identity);
+
 /// Reads an entry of the catalog's table.
 TargetTable table_of_entry(SchemaVersion id, const std::string& entry);
 
@@ -52,8 +55,10 @@ class TargetCatalog {
   /// Reads the catalog if another connection has changed it.
   void refresh();
   void save();
-  /// Records the identities that are missing. Call it when all planned DDL has run.
-  void identify_tables();
+  /// Records and saves the identities that are missing or outside of `scope`. Call it when all planned DDL has run or failed.
+  void identify_tables(const std::string& scope = {});
+  /// Does so once after the catalog was read, since Weir 0.21, a restore of the database or interrupted DDL may have preceded.
+  void identify_after_reading();
 
   /// Makes the next refresh() read the catalog, after changes in memory that were not committed.
   void forget() { is_stale_ = true; }
@@ -73,6 +78,7 @@ class TargetCatalog {
   std::set<std::pair<SchemaVersion, SchemaVersion>> by_source_;  // the IDs of source and table; it may have outdated pairs
   std::map<SchemaVersion, std::uint64_t> checksums_;             // of the stored entries
   bool is_stale_ = false;
+  bool is_identified_ = false;
 };
 
 /// Throws the PermanentFailure for a source table that the catalog should have.

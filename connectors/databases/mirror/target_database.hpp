@@ -96,7 +96,7 @@ class TargetDatabase {
   virtual Rows run(const std::string& statements) = 0;
   virtual ExistingTable describe(const TargetName& table) = 0;
   /// "scope/id", where the ID differs for a table that has taken the name of another. IDs of different scopes cannot be compared, as after
-  /// a restore of the whole database. Empty if there is no such table.
+  /// a restore of the whole database. DDL may change the ID. Empty if there is no such table.
   virtual std::string identity_of(const TargetName& table) = 0;
   /// Whether the table has a unique index besides its primary key.
   virtual bool has_unique_index(const TargetName& table) = 0;

@@ -31,6 +31,25 @@ class MySqlToMySql(mirror_tables_test.Tables):
 class PostgresToMySql(mirror_tables_test.Tables):
     direction = ("postgres", "mysql")
 
+    def test_a_like_copy_is_not_taken_for_the_table_of_the_mirror(self):
+        self.target.create().run("CREATE TABLE b (id int PRIMARY KEY)")  # which the mirror adopts
+        self.begin(self.EVOLVE)
+        self.source.run(f"{self.source.retype('a', 'x', 'bigint')}; UPDATE a SET x = 4")  # the mirror's own rebuild
+        self.expect_equal()
+        self.target.run("CREATE INDEX mine ON a (x)")
+        self.source.run("ALTER TABLE a ADD z int; UPDATE a SET x = 5")
+        self.expect_equal()
+        self.catch_up()
+        for table in "ab":
+            self.target.run(f"""CREATE TABLE fresh LIKE {table}; INSERT INTO fresh (id) VALUES (7);
+                RENAME TABLE {table} TO moved_{table}, fresh TO {table}""")
+            self.source.run(f"TRUNCATE {table}")
+            self.expect_state(table, "held", "has replaced the table")
+            self.assertEqual(self.target.run(f"SELECT id FROM {table}"), ["7"])
+            self.target.run(f"RENAME TABLE {table} TO fresh, moved_{table} TO {table}; DROP TABLE fresh")
+            self.ask("mirror", "resume", table)
+            self.expect_equal()
+
     def test_identical_refused_rows_are_counted(self):
         self.source.run("CREATE TABLE twins (x float8); ALTER TABLE twins REPLICA IDENTITY FULL")
         self.begin()
