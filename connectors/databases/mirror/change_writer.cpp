@@ -22,7 +22,7 @@ void ChangeWriter::flush() {
 
 void ChangeWriter::write(std::span<const Row> rows) {
   const std::optional<Rejection> rejection = try_to_write([&] {
-    for (const auto& [table, change] : rows) applier_.apply(table, change);
+    for (const Row& row : rows) apply_row(row);
   });
   if (rejection && rows.size() == 1) return reject(rows.front(), *rejection);
   if (rejection) {
@@ -38,6 +38,21 @@ void ChangeWriter::write(std::span<const Row> rows) {
     has_touched_letters_ = true;
   }
   letters_.flush();
+}
+
+void ChangeWriter::apply_row(const Row& row) {
+  if (!removes_letter(row)) return applier_.apply(row.table, row.change);
+  applier_.apply(row.table, {row.change.action, true, {}, row.change.after});
+  applier_.apply_cascades(row.table, row.change);
+}
+
+/// Of identical keyless rows, a change takes one that is a dead letter, and leaves those in the target. A letter proves no such row if a
+/// cascade may have removed it from the source; it then stays.
+bool ChangeWriter::removes_letter(const Row& row) {
+  if (row.change.before.empty() || !with_letters_.contains(row.table)) return false;
+  const SourceTable& source = source_of(row.table);
+  return source.definition.key.empty() && source.definition.cascades.empty() &&
+         std::ranges::none_of(unpack(row.change.after), &PackedValue::is_absent) && letters_.remove_copy(source, row.change.before);
 }
 
 std::optional<Rejection> ChangeWriter::try_to_write(const std::function<void()>& apply) {
@@ -76,14 +91,18 @@ void ChangeWriter::reject(const Row& row, const Rejection& rejection) {
   }
   has_touched_letters_ = true;
   if (change.after.empty() && rejection.subject == Rejection::Of::Value) {  // the row has never reached the target
-    if (with_letters_.contains(row.table)) letters_.resolve(source, change);
-    return letters_.flush();
+    if (with_letters_.contains(row.table)) letters_.remove_copy(source, change.before);
+    return;
   }
   letters_.add(source, change, rejection.what());
   with_letters_.insert(row.table);
   rejections_.try_emplace(row.table, rejection.what());
 }
 
-const SourceTable& ChangeWriter::source_of(SchemaVersion table) { return target_.catalog.tables_of(table).at(0)->source; }
+const SourceTable& ChangeWriter::source_of(SchemaVersion table) {
+  const std::vector<TargetTable*> tables = target_.catalog.tables_of(table);
+  if (tables.empty()) fail_for_lost_table(target_.database);
+  return tables.front()->source;
+}
 
 }  // namespace weir::databases

@@ -32,6 +32,8 @@ class ChangeWriter {
   };
 
   void write(std::span<const Row> rows);
+  void apply_row(const Row& row);
+  bool removes_letter(const Row& row);
   std::optional<Rejection> try_to_write(const std::function<void()>& apply);
   void reject(const Row& row, const Rejection& rejection);
   const SourceTable& source_of(SchemaVersion table);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/hash.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/letter_fields.hpp>
 
@@ -17,6 +18,15 @@ std::string storable_literal(const TargetDialect& dialect, std::string_view text
   return literal;
 }
 
+enum class RefusedCopy : std::uint8_t { Missing, Surplus };
+
+/// A keyless letter does not match the rows of a later version, because a dropped partition may have taken its row from the source.
+std::string stored_letter_id(const SourceTable& table, std::string_view row, RefusedCopy copy) {
+  const std::uint64_t id = dead_letter_id(table, row);
+  if (!table.definition.key.empty()) return std::to_string(id);
+  return std::to_string(hash_join(hash_join(id, table.version), static_cast<std::uint64_t>(copy)) >> 1U);
+}
+
 }  // namespace
 
 std::map<SchemaVersion, std::uint64_t> DeadLetters::count() {
@@ -30,7 +40,7 @@ std::map<SchemaVersion, std::uint64_t> DeadLetters::count() {
 
 void DeadLetters::add(const SourceTable& table, const RowChange& change, const std::string& error) {
   const std::string_view row = change.after.empty() ? change.before : change.after;
-  const std::string id = std::to_string(dead_letter_id(table, row));
+  const std::string id = stored_letter_id(table, row, change.after.empty() ? RefusedCopy::Surplus : RefusedCopy::Missing);
   database_.create(OptionalTable::DeadLetters);
   resolve(table, change);
   const bool has_key = !table.definition.key.empty();
@@ -47,12 +57,22 @@ void DeadLetters::add(const SourceTable& table, const RowChange& change, const s
   database_.run(std::string("INSERT INTO") + kDeadLetterTable + "VALUES (" + values + ", CURRENT_TIMESTAMP, 1)");
 }
 
-/// An update that lacks values does not create a row that the target has rejected.
+bool DeadLetters::remove_copy(const SourceTable& table, std::string_view row) {
+  const std::string id = stored_letter_id(table, row, RefusedCopy::Missing);
+  if (database_.run(std::string("SELECT 1 FROM") + kDeadLetterTable + "WHERE id = " + id).empty()) return false;
+  resolved_.push_back(id);
+  flush();
+  return true;
+}
+
+/// An update that lacks values does not create a row that the target has rejected. Only a repair deletes a surplus keyless row.
 void DeadLetters::resolve(const SourceTable& table, const RowChange& change) {
   if (std::ranges::any_of(unpack(change.after), &PackedValue::is_absent)) return;
-  if (!change.before.empty()) resolved_.push_back(std::to_string(dead_letter_id(table, change.before)));
-  if (!change.after.empty() && (!table.definition.key.empty() || is_keyless_repair(change)))
-    resolved_.push_back(std::to_string(dead_letter_id(table, change.after)));
+  const bool has_key = !table.definition.key.empty();
+  if (!change.before.empty() && (has_key || (change.action == DatabaseAction::Delete && change.skips_cascades)))
+    resolved_.push_back(stored_letter_id(table, change.before, RefusedCopy::Surplus));
+  if (!change.after.empty() && (has_key || is_keyless_repair(change)))
+    resolved_.push_back(stored_letter_id(table, change.after, RefusedCopy::Missing));
 }
 
 void DeadLetters::flush() {

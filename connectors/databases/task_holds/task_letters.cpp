@@ -85,6 +85,11 @@ TaskLetters::TaskLetters(OperatorContext& context, StagedSink& sink, InvalidValu
 
 void TaskLetters::stage(const SourceTable& table, const DatabaseChange& row) {
   if (is_keyless_repair(row)) remove_copy(table, row.after.view());
+  if (table.definition.key.empty() && !row.before.empty() && has_letter(table, row)) {  // the target may have an identical row
+    remove_copy(table, row.before.view());
+    if (!row.after.empty()) stage(table, {DatabaseAction::Insert, row.table, {}, with_whole_after(row).after, row.committed});
+    return;
+  }
   if (has_letter(table, row) && lacks_values(row)) {
     return reject_by_key(table, row,
                          {.message = "an earlier change of the row was refused, and the log omits its large values; to correct "

@@ -50,6 +50,20 @@ class PostgresToMySql(mirror_tables_test.Tables):
             self.ask("mirror", "resume", table)
             self.expect_equal()
 
+    def test_a_change_of_a_refused_row_leaves_its_accepted_twin(self):
+        self.source.run(self.source.keyless("twins", "x int"))
+        self.begin()
+        self.target.run("CREATE UNIQUE INDEX mine ON twins (x)")
+        self.source.run("INSERT INTO twins VALUES (1), (1), (1)")
+        self.expect(lambda: self.tables()["twins"].get("dead_letters"), 2)
+        one = "WHERE ctid = (SELECT ctid FROM twins WHERE x = 1 LIMIT 1)"
+        self.source.run(f"BEGIN; DELETE FROM twins {one}; UPDATE twins SET x = 2 {one}; COMMIT")
+        self.catch_up()
+        self.assertEqual(self.target.run("SELECT x FROM twins ORDER BY x"), ["1", "2"])
+        self.assertEqual(self.target.run("SELECT * FROM weir_mirror_dead_letters"), [])
+        self.source.run(f"DELETE FROM twins {one}")
+        self.expect_equal()
+
     def test_identical_refused_rows_are_counted(self):
         self.source.run("CREATE TABLE twins (x float8); ALTER TABLE twins REPLICA IDENTITY FULL")
         self.begin()
