@@ -34,13 +34,56 @@ public class Total extends AggregateFunction<Integer, Total.Sum> {
   public Integer getValue(Sum sum) { return sum.value; }
 }"""
 
+THIRDS = """
+import java.math.BigDecimal;
+import java.time.*;
+import org.apache.flink.table.annotation.*;
+import org.apache.flink.table.api.dataview.*;
+import org.apache.flink.table.data.*;
+import org.apache.flink.table.functions.*;
+
+@SuppressWarnings("serial")
+public class Thirds extends AggregateFunction<String, Thirds.Sum> {
+  public static class Sum {
+    public @DataTypeHint("DECIMAL(3, 1)") BigDecimal small = BigDecimal.ZERO;
+    public @DataTypeHint("DECIMAL(3, 1)") BigDecimal large = BigDecimal.ZERO;
+    public @DataTypeHint(defaultDecimalPrecision = 3, defaultDecimalScale = 1) ListView<BigDecimal> view = new ListView<>();
+    public @DataTypeHint("TIMESTAMP(3)") LocalDateTime at = LocalDateTime.of(2020, 1, 1, 0, 0, 0, 7);
+    public LocalTime time = LocalTime.ofNanoOfDay(8);
+    public @DataTypeHint(value = "ROW<d DECIMAL(3, 1)>", bridgedTo = RowData.class) RowData row =
+        GenericRowData.of(DecimalData.fromUnscaledLong(15, 3, 1));
+  }
+  public Sum createAccumulator() { return new Sum(); }
+  public void accumulate(Sum sum, Integer x) throws Exception {
+    sum.small = sum.small.add(new BigDecimal("0.333"));
+    sum.large = sum.large.add(BigDecimal.valueOf(x));
+    sum.view.add(sum.small);
+  }
+  public void merge(Sum sum, Iterable<Sum> others) throws Exception {
+    for (Sum other : others) {
+      sum.small = sum.small.add(other.small);
+      sum.large = sum.large.add(other.large);
+      sum.view.addAll(other.view.getList());
+      sum.at = other.at; sum.time = other.time; sum.row = other.row;
+    }
+  }
+  public String getValue(Sum sum) {
+    return String.format("%s %s %s %d %d %s", sum.small, sum.large, sum.view.getList(), sum.at.getNano(), sum.time.getNano(),
+        sum.row.getDecimal(0, 3, 1));
+  }
+}"""
+
+
+def jar_of(name, text):
+    with tempfile.TemporaryDirectory() as folder:
+        source = Path(folder, f"{name}.java")
+        source.write_text(text)
+        return build_jar(Path(folder, "one.jar"), [source]).read_bytes()
+
 
 @functools.cache
 def total_jar(factor, fields):
-    with tempfile.TemporaryDirectory() as name:
-        source = Path(name, "Total.java")
-        source.write_text(TOTAL.replace("FACTOR", str(factor)).replace("FIELDS", fields))
-        return build_jar(Path(name, "total.jar"), [source]).read_bytes()
+    return jar_of("Total", TOTAL.replace("FACTOR", str(factor)).replace("FIELDS", fields))
 
 
 @functools.cache
@@ -122,6 +165,21 @@ class FromOneJar(JavaTest):
     def test_pipeline_jars_may_name_missing_connectors(self):
         self.declarations = f"CREATE FUNCTION f AS 'example.Scalars$Twice'; SET 'pipeline.jars' = 'file:///kafka.jar;{self.jar.as_uri()}';"
         self.assertIn("+I[42]", self.query("SELECT f(21)"))
+
+
+class OwnJars(JavaTest):
+    def declare(self, name, text):
+        (self.folder / "one.jar").write_bytes(jar_of(name, text))
+        self.declarations = f"CREATE FUNCTION {name} AS '{name}' USING JAR 'one.jar';"
+
+    def test_a_serialized_accumulator_keeps_more_digits_than_it_declares(self):
+        self.declare("Thirds", THIRDS)
+        said = self.query("""
+            CREATE TABLE t (x INT, ts AS TIMESTAMP '2020-01-01 00:00:00.000' + x * INTERVAL '0.001' SECOND, WATERMARK FOR ts AS ts)
+            WITH ('connector' = 'datagen', 'fields.x.kind' = 'sequence', 'fields.x.start' = '500', 'fields.x.end' = '501');
+            SELECT thirds(x) FROM TABLE(HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '0.001' SECOND, INTERVAL '0.002' SECOND))
+            GROUP BY window_start, window_end""")  # a window merges serialized copies of its slices
+        self.assertIn("[0.666 1001 [0.333, 0.333] 7 8 1.5]", said)
 
 
 class ChangingJar(JavaTest):

@@ -1,17 +1,11 @@
 package weir.host;
 
-import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.IntBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.flink.api.common.typeutils.TypeSerializer;
-import org.apache.flink.core.memory.DataInputDeserializer;
-import org.apache.flink.core.memory.DataOutputSerializer;
 import org.apache.flink.table.data.conversion.DataStructureConverter;
 import org.apache.flink.table.functions.AggregateFunction;
-import org.apache.flink.table.runtime.dataview.DataViewUtils;
-import org.apache.flink.table.runtime.typeutils.ExternalSerializer;
 
 /** Holds the accumulators of an aggregate function; see operators/rows/user_functions/hosted_accumulators.hpp. */
 final class AggregateRunner implements BatchRunner {
@@ -25,8 +19,7 @@ final class AggregateRunner implements BatchRunner {
   private final MethodHandle retract;
   private final MethodHandle merge;
   private final DataStructureConverter<Object, Object> converter;
-  private final TypeSerializer<Object> serializer;
-  private final DataOutputSerializer output = new DataOutputSerializer(1);
+  private final AccumulatorSerializer serializer;
   private final List<Object> accumulators = new ArrayList<>(); // by handle
   private final ColumnWriter results;
   private final List<byte[]> saved = new ArrayList<>();
@@ -39,7 +32,7 @@ final class AggregateRunner implements BatchRunner {
     retract = call.retract();
     merge = call.merge();
     converter = Types.converter(call.result);
-    serializer = ExternalSerializer.of(DataViewUtils.adjustDataViews(call.accumulator, false));
+    serializer = new AccumulatorSerializer(call.accumulator);
     results = new ColumnWriter(call.result.getLogicalType().copy(true));
   }
 
@@ -56,12 +49,12 @@ final class AggregateRunner implements BatchRunner {
       Object accumulator = accumulators.get(handle);
       switch (operation) {
         case CREATE -> accumulators.set(handle, function.createAccumulator());
-        case LOAD -> accumulators.set(handle, load(rest.bytes()));
+        case LOAD -> accumulators.set(handle, serializer.load(rest.bytes()));
         case ADD -> arguments.call(accumulate, accumulator, row++);
         case RETRACT -> arguments.call(retract, accumulator, row++);
         case MERGE -> mergeCopy(accumulator, accumulators.get(other));
         case RESULT -> results.add(converter.toInternalOrNull(function.getValue(accumulator)));
-        case SAVE -> saved.add(save(accumulator));
+        case SAVE -> saved.add(serializer.save(accumulator));
         default -> accumulators.set(handle, null);
       }
     }
@@ -69,22 +62,7 @@ final class AggregateRunner implements BatchRunner {
 
   /** merge() may keep or modify parts of its source, which other windows still need. */
   private void mergeCopy(Object target, Object source) throws Throwable {
-    merge.invoke(new Object[] {target, List.of(load(save(source)))});
-  }
-
-  private byte[] save(Object accumulator) throws IOException {
-    output.clear();
-    serializer.serialize(accumulator, output);
-    return output.getCopyOfBuffer();
-  }
-
-  private Object load(byte[] bytes) {
-    try {
-      return serializer.deserialize(new DataInputDeserializer(bytes));
-    } catch (IOException | RuntimeException error) {
-      throw new Refusal("a stored accumulator cannot be read; if its class has changed, use the earlier jar, or start without this state: "
-          + Refusal.reasons(error));
-    }
+    merge.invoke(new Object[] {target, List.of(serializer.load(serializer.save(source)))});
   }
 
   @Override
