@@ -13,6 +13,7 @@ from weir._flink.datastream.runtime.contexts import ProcessContext, RuntimeConte
 from weir._flink.datastream.runtime.encoding import encode_key
 from weir._flink.datastream.runtime.handles import MapState, ReadOnlyBroadcastState
 from weir._flink.datastream.windows import END_OF_TIME
+from weir._state_encoding import pickling
 
 Emit = Callable[[Any], object]
 
@@ -74,7 +75,7 @@ class Replicate(Operator):
 
     def _bind(self, context: RuntimeContext, emit: Emit) -> Emit:
         others = range(context.get_number_of_parallel_subtasks() - 1)
-        return lambda value: [*map(emit, [value, *(pickle.loads(pickle.dumps(value)) for _ in others)])]
+        return lambda value: [*map(emit, [value, *(pickle.loads(pickling.dumps(value)) for _ in others)])]
 
 
 class AssignTimestamps(Operator):
