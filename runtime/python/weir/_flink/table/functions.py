@@ -92,7 +92,6 @@ class Declared:
 
     declaration: SqlFunction
     code: Definition
-    is_table_aggregate: bool
 
     def define(self, session: Session, path: str, kind: str = "TEMPORARY SYSTEM") -> None:
         """`path` is quoted."""
@@ -111,11 +110,11 @@ class Declared:
 class FunctionWrapper:
     """The result of udf() and its siblings. Calling it gives an expression."""
 
-    def __init__(self, declaration: SqlFunction, *, is_table_aggregate: bool = False) -> None:
+    def __init__(self, declaration: SqlFunction) -> None:
         if isinstance(declaration.function, type):
             raise TypeError(f"pass an instance of {declaration.function.__name__}, not the class")
         self._declaration = dataclasses.replace(declaration, _in_program=True)
-        self._func, self._is_table_aggregate = declaration.function, is_table_aggregate
+        self._func = declaration.function
         self._alias_names: tuple[str, ...] = ()
         self._forms: dict[bool, Declared] = {}
 
@@ -133,7 +132,7 @@ class FunctionWrapper:
         if takes_row not in self._forms:
             declaration = dataclasses.replace(self._declaration, input_types=None) if takes_row else self._declaration
             code = Definition(hidden_name("function"), code=Function(_Frozen(declaration), [], "sql"))
-            self._forms[takes_row] = Declared(declaration, code, self._is_table_aggregate)
+            self._forms[takes_row] = Declared(declaration, code)
         return self._forms[takes_row]
 
 
@@ -190,7 +189,7 @@ def _aggregate(
         f, result = _Emitting(f), f"ARRAY<{result if is_row else f'ROW<f0 {result}>'}>"
     accumulator = None if accumulator_type is None else types.sql_of(accumulator_type)
     declaration = SqlFunction(f, "aggregate", _listed(input_types), result, deterministic, func_type, accumulator)
-    return FunctionWrapper(declaration, is_table_aggregate=emits_rows)
+    return FunctionWrapper(declaration)
 
 
 udaf = functools.partial(_aggregate, emits_rows=False)
