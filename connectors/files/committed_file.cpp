@@ -2,9 +2,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
+
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <weir/base/hash.hpp>
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/operator_warning.hpp>
 #include <weir/base/text_input.hpp>
 #include <weir/connectors/input_file.hpp>
 #include <weir/connectors/number_text.hpp>
@@ -69,6 +74,7 @@ void CommittedFile::open(OperatorContext& context) {
                   " tasks; give it .parallelism = 1, or use Files");
   }
   context.task_services().declare_commits(SinkCommits::Batched);
+  sink_ = context.name();
   attempt_ = context.attempt();
   claim_.open(context, {WrittenFiles::Kind::One, path_.string()});
   state_ = &context.state().list<FileProgress>("file", ChunkKind::Split);
@@ -97,8 +103,12 @@ void CommittedFile::start() {
   remove_leftovers();
   // A file that cannot be written is found out now.
   const auto bytes = files_.size(path_);
-  files_.open_in_place(path_, bytes.value_or(0));
-  if (!bytes) files_.remove(path_);
+  if (bytes) {
+    files_.open_in_place(path_, *bytes);
+  } else if (!in_cluster()) {  // a worker that is paused here would remove its successor's file
+    files_.open_in_place(path_, 0);
+    files_.remove(path_);
+  }
   to_cut_ = bytes.value_or(0) > 0;
   state_->assign(1, {path_.string(), 0, 0, {}, compression});
   append(header_);  // also an empty one: a compressed file needs a member
@@ -138,6 +148,10 @@ void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
   files_.open_in_place(path_, std::max(bytes, progress.bytes))->sync();  // a file that cannot be written, or is too short, is found out now
   to_cut_ = bytes > progress.bytes;
   remove_leftovers();
+  if (!to_cut_ || !in_cluster()) return;
+  append_and_sync(segment(), InputFile(path_.string()), progress.bytes);  // this segment will replace the file
+  segment_bytes_ = std::exchange(progress.bytes, 0);
+  context.task_services().note_change();
 }
 
 /// Whether anything is there of a file as far as a checkpoint covers it.
@@ -193,7 +207,7 @@ void CommittedFile::on_complete(CheckpointId checkpoint) {
     publish(path_, staged[published]);
     to_cut_ = false;
   }
-  if (std::exchange(to_cut_, false))
+  if (!in_cluster() && std::exchange(to_cut_, false))
     files_.open(path_, published == staged.size() ? state_->front().bytes : staged[published].begin)->sync();
   forget_published(staged, published);
   claim_.on_complete(checkpoint);
@@ -204,6 +218,30 @@ bool CommittedFile::is_in(const std::filesystem::path& path, const StagedSegment
   const std::uint64_t end = segment.begin + segment.bytes;
   if (files_.size(path).value_or(0) < end) return false;
   return !segment.tail_hash || segment.bytes == 0 || tail_hash(path, end, segment.bytes) == segment.tail_hash;
+}
+
+/// Renames a segment that begins at byte 0 to the file. Returns false if the file must be overwritten instead.
+bool CommittedFile::replace(const std::filesystem::path& path, const StagedSegment& segment) {
+  const std::filesystem::path staged = segment_path(path, segment);
+  std::error_code error;
+  std::filesystem::path target = std::filesystem::canonical(path, error);  // a symbolic link stays
+  if (error) target = path;
+  if (struct stat old{}; ::stat(target.c_str(), &old) == 0) {  // as far as this user may
+    std::ignore = ::chown(staged.c_str(), static_cast<uid_t>(-1), old.st_gid);
+    std::ignore = ::chown(staged.c_str(), old.st_uid, static_cast<gid_t>(-1));
+    ::chmod(staged.c_str(), old.st_mode & ACCESSPERMS);
+  }
+  try {
+    files_.rename(staged, target);
+  } catch (const Failure& failure) {
+    if (files_.size(staged)) {
+      warn(sink_, path.string() + " is overwritten in place, which does not fence an earlier attempt of the job: " + failure.what());
+      return false;
+    }
+    if (!is_in(path, segment)) throw;  // otherwise another attempt has published it
+  }
+  files_.sync_directory(directory_of(target));
+  return true;
 }
 
 void CommittedFile::publish(const std::filesystem::path& path, const StagedSegment& segment) {
@@ -218,6 +256,7 @@ void CommittedFile::publish(const std::filesystem::path& path, const StagedSegme
                            " is missing, so another process overwrote or removed them; restore it or start over, or give its new location "
                            "with --moved OLD=NEW");
   }
+  if (has_foreign_bytes && segment.begin == 0 && in_cluster() && replace(path, segment)) return;
   const InputFile rows(staged.string());  // before truncating, since another attempt may publish the segment and remove it
   const auto file = has_foreign_bytes ? files_.open(path, segment.begin) : files_.open_in_place(path, segment.begin);
   append_and_sync(*file, rows, segment.bytes);

@@ -20,6 +20,8 @@
 //
 // A process that was taken for dead and goes on for a moment writes to segments of its own attempt's name, which nobody reads, and
 // finds that those it would publish are gone. If it was publishing one, it writes the same bytes to the same place as its successor.
+// Truncating would not be harmless, so in a cluster the first segment also holds the bytes of FILE that stay, and is renamed to FILE.
+// Only one attempt can do that.
 //
 // Publishing twice is the same as once, since a segment has one place; a segment that is gone is in FILE, since it is
 // removed only after FILE was synced. That nobody else's rows are in its place is seen by its last bytes. Needs room for what is
@@ -87,14 +89,17 @@ class CommittedFile {
   OutputFile& segment();
   void append(std::string_view text);
   bool is_in(const std::filesystem::path& path, const StagedSegment& segment) const;
+  bool replace(const std::filesystem::path& path, const StagedSegment& segment);
   void publish(const std::filesystem::path& path, const StagedSegment& segment);
   void remove_leftovers();
+  bool in_cluster() const { return attempt_.job != 0; }
 
   std::filesystem::path path_;
   std::string header_;
   FileSystem& files_;
   std::optional<Compression> compression_;
   WorkerClaim claim_;
+  std::string sink_;  // its name
   AttemptId attempt_;
   std::vector<FileProgress>* state_ = nullptr;  // with one element once opened
   std::unique_ptr<OutputFile> segment_;  // open when rows were written since the last snapshot

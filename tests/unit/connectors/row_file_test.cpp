@@ -407,6 +407,41 @@ TEST_CASE("an attempt that is paused within a commit does not remove the rows of
   }
 }
 
+TEST_CASE("an attempt that is paused before it replaces a file does not remove the rows of its successor") {
+  const TemporaryDirectory directory;
+  const auto path = directory / "out.csv";
+  const Snapshot older = published(path, 1);
+  std::ofstream(path) << expected(9);
+  std::filesystem::permissions(path, std::filesystem::perms::owner_all);
+  std::vector<const Snapshot*> stored;
+  int first = 0;
+  int end = 2;
+  SUBCASE("after a start without state") {}
+  SUBCASE("after a start from an older checkpoint") {
+    stored.push_back(&older);
+    first = 1;
+  }
+  SUBCASE("after such a start, without new rows") {
+    stored.push_back(&older);
+    first = end = 1;
+  }
+  CrashingFileSystem files;
+  auto paused = harness(path, stored, files, {3, 1});
+  if (first < end) push(paused, first, end);
+  const Snapshot covered = paused.snapshot();
+  CHECK(content(path) == expected(9));
+  files.pause_at(files.calls(), [&] {
+    auto successor = harness(path, {&covered}, real_file_system(), {3, 2});
+    CHECK(content(path) == expected(end));
+    push(successor, end, 6);
+    (void)successor.snapshot();
+    successor.complete();
+  });
+  paused.complete();
+  CHECK(content(path) == expected(6));
+  CHECK(std::filesystem::status(path).permissions() == std::filesystem::perms::owner_all);
+}
+
 TEST_CASE("a worker's sink and a program do not write one file, whoever comes first, but attempts at one job may overlap") {
   const TemporaryDirectory directory;
   const auto path = directory / "out.csv";
