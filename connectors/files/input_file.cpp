@@ -77,12 +77,15 @@ bool InputFile::has_copy_of(std::uint64_t end) const {
   }
 }
 
-bool InputFile::is_local() const {
+bool is_network_file_system(std::uint32_t type) {
   // NFS, FUSE, CIFS, SMB 2, Ceph, 9P and Lustre
   constexpr std::array<std::uint32_t, 7> kRemote = {0x6969, 0x65735546, 0xff534d42, 0xfe534d42, 0x00c36400, 0x01021997, 0x0bd00bd0};
+  return std::ranges::find(kRemote, type) != kRemote.end();
+}
+
+bool InputFile::is_local() const {
   struct statfs system{};
-  return ::fstatfs(descriptor_.get(), &system) == 0 &&
-         std::ranges::find(kRemote, static_cast<std::uint32_t>(system.f_type)) == kRemote.end();
+  return ::fstatfs(descriptor_.get(), &system) == 0 && !is_network_file_system(static_cast<std::uint32_t>(system.f_type));
 }
 
 /// Linux grants a read lease only while nobody has the file open for writing. It is given back at once.

@@ -13,6 +13,9 @@
 
 namespace weir {
 
+/// `type` is the f_type of statfs().
+bool is_network_file_system(std::uint32_t type);
+
 class InputFile {
  public:
   /// Throws Failure when there is no such file, or it cannot be read, or is a directory, a pipe or a device.

@@ -81,6 +81,8 @@ void PartFiles::open(OperatorContext& context) {
   context_ = &context;
   context.task_services().declare_commits(SinkCommits::Batched);
   job_ = context.attempt().job;
+  const std::filesystem::path lasting = std::filesystem::absolute(options_.lasting_directory.value_or(options_.directory));
+  check_.emplace(lasting, options_.prefix, files_, context);
   for (std::filesystem::path made = options_.directory;
        !files_.size(made) && made.has_relative_path(); made = directory_of(made)) {
     unsynced_directories_.insert(directory_of(made));
@@ -89,6 +91,11 @@ void PartFiles::open(OperatorContext& context) {
   unsynced_directories_.insert(options_.directory);
   claim_.open(context, {WrittenFiles::Kind::Parts, (options_.directory / options_.prefix).string()});
   take_lanes();
+  if (!check_->record() && !finds_newest_part()) {
+    warn(context.name(), lasting.string() +
+                             " is not the directory that the job wrote to before; unless that is intended, check the mounts. The earlier "
+                             "rows are in the other directory, and the last ones may still be in its hidden files");
+  }
   remove_leftovers();
   probe();
   // Not before: those of a savepoint are published by now.
@@ -142,6 +149,15 @@ void PartFiles::take_lanes() {
   } else {
     std::iter_swap(own, lanes_->begin());
   }
+}
+
+/// True in a copy of the directory that the checkpoint was taken with.
+bool PartFiles::finds_newest_part() const {
+  return std::ranges::any_of(files_.list(options_.directory, FileSystem::Depth::Recursive), [&](const std::filesystem::path& path) {
+    const auto part = parse(path.filename().string());
+    const auto is_newest = [&](const PartLane& lane) { return lane.lane == part->lane && lane.next_number == part->number + 1; };
+    return part && std::ranges::any_of(*lanes_, is_newest);
+  });
 }
 
 void PartFiles::recover_rolled(const PartLane& lane, const StoredPart& part) {
@@ -365,6 +381,7 @@ void PartFiles::on_processing_time(ProcessingTime now) {
 
 void PartFiles::before_snapshot(CheckpointId checkpoint) {
   claim_.before_snapshot(checkpoint);
+  check_->before_snapshot(checkpoint);
   if (context_->checkpointed()) disposable_.reset();
   if (begin_ == Begin::Restored) {  // this checkpoint may use their numbers again
     for (const auto& part : std::exchange(outdated_, {})) remove(part);
@@ -407,6 +424,7 @@ void PartFiles::on_complete(CheckpointId checkpoint) {
   std::erase_if(lane.rolled, covered);
   if (flushes_parts(*context_) && std::ranges::all_of(lane.rolled, [](const StoredPart& part) { return part.checkpoint == 0; }))
     disposable_ = {context_->attempt(), context_->task()};
+  check_->on_complete(checkpoint);
   claim_.on_complete(checkpoint);
 }
 

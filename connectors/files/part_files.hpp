@@ -40,6 +40,7 @@
 #include <vector>
 
 #include <weir/connectors/compression.hpp>
+#include <weir/connectors/directory_check.hpp>
 #include <weir/connectors/file_system.hpp>
 #include <weir/connectors/worker_claim.hpp>
 #include <weir/dataflow/operator.hpp>
@@ -81,6 +82,8 @@ struct PartOptions {
   std::vector<std::string> other_suffixes = {};
   /// Each suffix begins with "." run. The hidden parts of other runs then stay, since their checkpoints may cover them.
   bool has_runs = false;
+  /// If `directory` is temporary, the lasting directory that contains it.
+  std::optional<std::filesystem::path> lasting_directory = {};
 };
 
 class PartFiles {
@@ -128,6 +131,7 @@ class PartFiles {
   std::optional<PartName> parse(std::string_view name) const;
 
   void take_lanes();
+  bool finds_newest_part() const;
   void recover_rolled(const PartLane& lane, const StoredPart& part);
   void recover_open(const PartLane& lane, const StoredPart& part);
   void publish_copy(const std::filesystem::path& from, const PartLane& lane, const StoredPart& part);
@@ -149,6 +153,7 @@ class PartFiles {
   std::string suffix_;  // with the extension of the compression
   FileSystem& files_;
   WorkerClaim claim_;
+  std::optional<DirectoryCheck> check_;  // from open() on
   OperatorContext* context_ = nullptr;
   std::uint64_t job_ = 0;
   std::vector<PartLane>* lanes_ =

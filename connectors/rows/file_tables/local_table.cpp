@@ -113,6 +113,7 @@ void LocalParts::open(OperatorContext& context) {
   if (writing_.overwrite) {
     writing_.overwrite->open(context, *local_table_directory(options.directory));
     writing_.success.reset();  // the commit writes them
+    options.lasting_directory = options.directory;
     options.directory /= writing_.overwrite->staging_folder();
     options.prefix = writing_.overwrite->part_prefix();
   } else {

@@ -8,6 +8,7 @@
 #include <weir/connectors/file_sink.hpp>
 #include <weir/operators/sink.hpp>
 
+#include "support/printed_errors.hpp"
 #include "support/sink_trial.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -313,6 +314,28 @@ TEST_CASE("a complete checkpoint takes an earlier run's files away, and none of 
   task.complete();
   CHECK(names_in(directory.path()) == Names{"part-0-5.csv"});
   CHECK(rows_in(directory.path()) == first_numbers(2));
+}
+
+TEST_CASE("a restored sink warns if its path leads to another directory, unless that is a copy") {
+  const TemporaryDirectory directory;
+  const auto out = directory / "out";
+  const auto sink = factory(Files{.directory = out, .roll_bytes = 1});
+  Snapshot stored;
+  {
+    TaskHarness task(sink);
+    push(task, 0, 2);
+    stored = task.snapshot();
+  }
+  const auto warns = [&] {
+    const PrintedErrors errors;
+    const TaskHarness restored(sink, {}, {&stored});
+    return errors.has("is not the directory that the job wrote to before");
+  };
+  CHECK(!warns());
+  std::filesystem::rename(out, directory / "unmounted");
+  CHECK(warns());
+  std::filesystem::copy(directory / "unmounted", out);
+  CHECK(!warns());
 }
 
 TEST_CASE("a directory that cannot be written is told in one line when the sink opens") {

@@ -1,0 +1,84 @@
+#include <weir/connectors/directory_check.hpp>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include <sys/stat.h>
+#include <sys/vfs.h>
+
+#include <weir/base/error_details.hpp>
+#include <weir/base/operator_warning.hpp>
+#include <weir/connectors/input_file.hpp>
+#include <weir/dataflow/fencing_token.hpp>
+#include <weir/state/annotations.hpp>
+
+namespace weir {
+namespace {
+
+/// Returns the inode of a directory, or of its nearest ancestor that exists. See SeenDirectory.
+std::uint64_t local_inode_of(std::filesystem::path directory) {
+  struct stat status{};
+  while (::stat(directory.c_str(), &status) != 0 && directory.has_relative_path()) directory = directory.parent_path();
+  struct statfs system{};
+  return ::statfs(directory.c_str(), &system) == 0 && is_network_file_system(static_cast<std::uint32_t>(system.f_type)) ? 0 : status.st_ino;
+}
+
+}  // namespace
+
+DirectoryCheck::DirectoryCheck(std::filesystem::path directory, const std::string& prefix, FileSystem& files, OperatorContext& context)
+    : directory_(std::move(directory)),
+      marker_prefix_("." + prefix + ".task-"),
+      files_(files),
+      context_(context),
+      seen_(context.state().list<SeenDirectory>(annotation_name("output directory"), ChunkKind::Union)) {
+  std::erase_if(seen_, [&](const SeenDirectory& seen) { return seen.path != directory_.string(); });
+  if (std::ranges::count(seen_, 0U, &SeenDirectory::inode) == 0 || local_inode_of(directory_) == 0) return;
+  if (std::error_code ignored; files_.size(directory_) && !std::filesystem::is_empty(directory_, ignored)) return;
+  throw PermanentFailure(directory_.string() +
+                             " was on a network file system, but here it is on a local disk and has no files; mount the file system, or, "
+                             "to continue on the local disk, put any file into the directory",
+                         system_error_details(ENOENT, directory_.string()));
+}
+
+bool DirectoryCheck::record() {
+  const std::uint32_t task = context_.task();
+  const std::uint64_t inode = local_inode_of(directory_);
+  const bool is_same = std::ranges::none_of(
+      seen_, [&](const SeenDirectory& seen) { return seen.task % context_.parallelism() == task && seen.inode != inode; });
+  seen_.assign(1, {directory_.string(), task, inode});
+  const JobGeneration generation = job_generation(context_);
+  if (generation.is_known() && generation.number == context_.attempt().attempt) {  // a live change starts only some tasks
+    if (task == 0) awaits_markers_ = true;
+    else files_.open(marker_of(task), 0);
+  }
+  return is_same;
+}
+
+void DirectoryCheck::before_snapshot(CheckpointId checkpoint) {
+  if (!first_checkpoint_) first_checkpoint_ = checkpoint;
+}
+
+void DirectoryCheck::on_complete(CheckpointId checkpoint) {
+  if (!first_checkpoint_ || checkpoint < *first_checkpoint_ || !std::exchange(awaits_markers_, false)) return;
+  std::string absent;
+  for (std::uint32_t task = 1; task < context_.parallelism(); ++task) {
+    if (files_.size(marker_of(task))) files_.remove(marker_of(task));
+    else absent.append(absent.empty() ? "" : ", ").append(std::to_string(task));
+  }
+  for (const auto& file : files_.list(directory_, FileSystem::Depth::Flat)) {
+    if (file.filename().string().starts_with(marker_prefix_)) files_.remove(file);  // of an attempt that completed no checkpoint
+  }
+  if (absent.empty()) return;
+  warn(context_.name(), directory_.string() +
+                            " is not the same directory on all nodes, so each has only a part of the rows; unless that is intended, check "
+                            "their mounts. Task 0 does not see the files of these tasks: " +
+                            absent);
+}
+
+std::filesystem::path DirectoryCheck::marker_of(std::uint32_t task) const {
+  const AttemptId id = context_.attempt();
+  return directory_ / (marker_prefix_ + std::to_string(task) + "." + std::to_string(id.job) + "." + std::to_string(id.attempt));
+}
+
+}  // namespace weir
