@@ -199,6 +199,7 @@ std::optional<FoundSplit> FollowedFiles::describe(const std::string& name, Name 
   FoundSplit file{name, makedev(status.stx_dev_major, status.stx_dev_minor), 0, status.stx_size};
   const bool is_settled = std::abs(std::time(nullptr) - status.stx_ctime.tv_sec) > kCoarsestClock;
   file.version = is_settled ? nanoseconds_of(status.stx_ctime) : FoundSplit::kUnsettled;
+  file.modified_ns = nanoseconds_of(status.stx_mtime);
   if (!keeps_inodes(name, file.device)) return file;
   file.inode = status.stx_ino;
   file.born_ns = (status.stx_mask & STATX_BTIME) != 0 ? nanoseconds_of(status.stx_btime) : 0;

@@ -110,6 +110,11 @@ std::uint64_t ObjectSplits::number_of(const std::string& split) const { return h
 
 bool ObjectSplits::can_discover() const { return fetcher_->is_up_to_date(); }
 
+std::uint64_t ObjectSplits::read_version_of(const std::string& split) const {
+  const auto known = index_.find(split);
+  return known == index_.end() ? 0 : hash_bytes((*read_)[known->second].version.tag);
+}
+
 std::vector<std::string> ObjectSplits::found(const std::function<bool(const std::string&)>& is_read) {
   warn_of_changes();
   std::vector<std::string> splits = fetcher_->splits();

@@ -53,6 +53,7 @@ class ObjectSplits : public LogSplits {
   std::uint64_t number_of(const std::string& split) const override;
   SplitPosition start_of(const std::string&) const override { return {}; }
   bool can_discover() const override;
+  std::uint64_t read_version_of(const std::string& split) const override;
 
  protected:
   const ObjectReading& reading() const { return reading_; }

@@ -24,11 +24,13 @@ struct SplitRecord {
   std::uint64_t tail_hash = 0;
   std::int64_t version = 0;  // the file's version when the hashes were last compared
   std::int64_t born_ns = 0;
+  std::int64_t modified_ns = 0;  // the file's modification time when it was read; 0: unknown
 
   /// True if no bytes are known, so that any file with the same name may be a longer copy.
   friend bool is_blank(const SplitRecord& record) { return record.position.offset == 0 && record.head_bytes == 0; }
 };
-WEIR_LAZY_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns);
+WEIR_LAZY_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns,
+                 modified_ns);
 
 inline bool in_one_place(const SplitRecord& record, const FoundSplit& now) {
   return record.device == now.device && record.inode == now.inode;

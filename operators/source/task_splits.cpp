@@ -482,6 +482,8 @@ void TaskSplits::remember_bytes(SplitRecord& record) const {
   record.head_hash = head_hash;
   record.tail_end = tail_end;
   record.tail_hash = tail_hash;
+  if (followed_) record.modified_ns = now->bytes == read ? now->modified_ns : 0;  // appending changes it too
+  else if (record.modified_ns == 0) record.modified_ns = now->modified_ns;
 }
 
 void TaskSplits::deal_unread(const std::string& id) {
@@ -536,6 +538,11 @@ void TaskSplits::store() {
     stored_->push_back(split.record);
   }
   if (stored_looks_ != nullptr) *stored_looks_ = {looked_ns_};
+}
+
+std::uint64_t TaskSplits::stamp_of(const SplitRecord& record) const {
+  const LogSplits* log = log_of(source_);
+  return log != nullptr ? log->read_version_of(record.split) : static_cast<std::uint64_t>(record.modified_ns);
 }
 
 SplitPositions TaskSplits::positions() const {

@@ -73,6 +73,8 @@ class TaskSplits {
   /// Puts all positions into state.
   void store();
   SplitPositions positions() const;
+  /// Identifies the version of a file or object that was read, or is 0. It also changes if the same bytes are written again.
+  std::uint64_t stamp_of(const SplitRecord& record) const;
   /// By what they are known by. The position of one that has begun is not kept up to date here.
   const std::map<std::string, Split>& all() const { return known_; }
 

@@ -26,6 +26,7 @@ struct FoundSplit {
   /// renamed or another one takes its name.
   std::string first_name = {};
   std::int64_t born_ns = 0;  // tells it from an earlier one with that inode; 0 where that is not known
+  std::int64_t modified_ns = 0;  // unlike the version, it stays when the file is renamed; 0 where it is not known
 };
 
 /// A split whose name is not followed, but is one that a log gets when it is rotated.

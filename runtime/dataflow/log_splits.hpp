@@ -26,6 +26,8 @@ class LogSplits {
   virtual bool goes_on(const std::string& /*split*/) const { return false; }
   /// False while the server is away, so that discover() may miss splits. A task without an open split is not idle then.
   virtual bool can_discover() const { return true; }
+  /// For splits that can be replaced: a hash of the version that was read, or 0.
+  virtual std::uint64_t read_version_of(const std::string& /*split*/) const { return 0; }
 };
 
 }  // namespace weir

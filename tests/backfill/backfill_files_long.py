@@ -91,6 +91,16 @@ class Files(backfills.BackfillTest):
         self.assertIn("1.csv was removed or replaced", self.upgrade(SUMS.format(20), status=1))
         self.expect_view("sums", sums(ROWS, 10))
 
+    def test_a_file_that_has_changed_in_its_middle_causes_a_warning(self):
+        options = self.files_of("t")
+        self.put("1.csv", csv(ROWS))
+        self.begin(options)
+        self.upgrade(SUMS.format(10))
+        self.assertNotIn("was written again", self.weir("logs", str(self.job_id)))
+        self.put("1.csv", csv(ROWS).replace(b"0,10000", b"0,90000"))
+        self.upgrade(SUMS.format(20))
+        self.wait_until(lambda: "1.csv of table 't' was written again" in self.weir("logs", str(self.job_id)), "the warning")
+
     def test_a_file_that_is_removed_during_a_backfill_undoes_it(self):
         options = self.followed("t")
         self.put("1.csv", csv(ROWS))

@@ -15,6 +15,7 @@ struct SplitTarget {
   SplitPosition position = {};
   ReadResult at_position = ReadResult::cannot_read();  // what the replay reports when it has arrived there
   std::uint64_t content = 0;                           // a hash of the first and last bytes of a file up to the position, or 0
+  std::uint64_t stamp = 0;                             // see TaskSplits::stamp_of()
 };
 using SplitTargets = std::map<std::string, SplitTarget>;
 

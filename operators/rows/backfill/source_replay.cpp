@@ -4,6 +4,7 @@
 #include <set>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/operator_warning.hpp>
 #include <weir/rows/controlled_source.hpp>
 #include <weir/rows/history_check.hpp>
 #include <weir/rows/position_follower.hpp>
@@ -73,7 +74,8 @@ class FollowedSource final : public ControlledSource {
     for (const auto& [id, split] : splits().all()) {
       const SplitRecord& record = split.record;
       if (!split.gone)
-        cut.all[record.split] = {record.position, record.ended ? ReadResult::end() : waiting(record.split), content_of(record)};
+        cut.all[record.split] = {record.position, record.ended ? ReadResult::end() : waiting(record.split), content_of(record),
+                                 splits().stamp_of(record)};
       else if (!is_blank(record)) cut.lost = record.split;
     }
     for (PositionLink* link : links_) link->publish(cut);
@@ -164,8 +166,14 @@ class ReplayedSource final : public HiddenSource, public BarrierDelay {
     const SplitTarget& target = follower_.target(own.split);
     if (!own.ended || target.at_position.state != ReadResult::State::End) return;
     if (own.position.offset != target.position.offset && splits().next_look()) return;  // a followed file has grown
-    if (own.position == target.position && (target.content == 0 || content_of(own) == 0 || target.content == content_of(own))) return;
-    throw PermanentFailure(own.split + " of " + spec().title + " has changed since the job read it; restore it, or pass --backfill off");
+    const auto differ = [](std::uint64_t one, std::uint64_t other) { return one != 0 && other != 0 && one != other; };
+    if (own.position != target.position || differ(target.content, content_of(own)))
+      throw PermanentFailure(own.split + " of " + spec().title + " has changed since the job read it; restore it, or pass --backfill off");
+    // A hash of all bytes would slow down every job, so an edit in the middle cannot be told from a copy.
+    if (!differ(target.stamp, splits().stamp_of(own)) || std::exchange(has_warned_, true)) return;
+    warn(context().name(), own.split + " of " + spec().title +
+                               " was written again after the job read it, and other files may have been too; if their rows have changed, "
+                               "the backfill uses the new rows and other results keep the old ones until you run weir rebuild");
   }
 
   /// True if the live source has found a file, or more of one, that this source has not.
@@ -200,6 +208,7 @@ class ReplayedSource final : public HiddenSource, public BarrierDelay {
   CheckpointId passed_ = 0;
   CheckpointId delayed_ = 0;
   bool live_ended_ = false;
+  bool has_warned_ = false;
   std::int64_t recent_rows_ = 0;  // the target rows at the last two samples
   std::int64_t earlier_rows_ = 0;
   ProcessingTime sample_at_ = {};
