@@ -30,7 +30,7 @@ struct ObjectWriting {
   Duration roll_after{0};
   Compression compression = Compression::None;
   std::string extension = {};  // in place of the format's
-  MissingFiles missing_files = MissingFiles::Skip;
+  MissingFiles missing_files = MissingFiles::Auto;
 };
 
 /// The open parts of one task, whatever its records are. Lives in the task's thread.
@@ -125,7 +125,7 @@ struct ObjectSink {
   Compression compression = Compression::None;  // `roll_bytes` then counts compressed bytes
   Notation notation = {};                       // names of fields, formats and zones of times; see connectors/notation.hpp
 
-  MissingFiles missing_files = MissingFiles::Skip;  // choose Rewrite unless readers remove the files that they have read
+  MissingFiles missing_files = MissingFiles::Auto;
 
   /// `partition_of(record)` or `partition_of(record, event_time)` names the folder below `directory`: "day=2015-07-15".
   template <class Function>

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/state/annotations.hpp>
 
 namespace weir {
 namespace {
@@ -25,10 +26,14 @@ ObjectUploader::ObjectUploader(const ObjectServer& server, std::string folder, s
       sink_(context.name()),
       begins_early_(context.checkpointed()),
       missing_files_(missing_files),
+      stored_last_(context.state().list<std::string>(annotation_name("published objects"), ChunkKind::Union)),
+      earlier_(std::exchange(stored_last_, {})),
       stores_([this, open = server.open] { return open(thread_.stop()); }),
       thread_(context) {
   stores_.lease();  // reports invalid options at once
   if (context.metrics() != nullptr) context.metrics()->show_peer(root_);
+  std::erase_if(earlier_, [&](const std::string& name) { return !name.starts_with(folder_); });
+  if (!earlier_.empty()) last_published_ = earlier_[context.task() % earlier_.size()];
   for (StoredObject& stored : restored) {
     if (stored.root != root_)
       throw PermanentFailure("the checkpoint has rows for " + stored.root + ", not for " + root_ +
@@ -71,6 +76,7 @@ void ObjectUploader::await_uploads() const {
 
 std::vector<StoredObject> ObjectUploader::snapshot(CheckpointId checkpoint) {
   const auto lock = thread_.lock();
+  stored_last_.assign(last_published_.empty() ? 0 : 1, last_published_);
   std::vector<StoredObject> stored;
   for (Part& part : parts_) {
     if (part.closed && part.checkpoint == 0) part.checkpoint = checkpoint;
@@ -175,7 +181,14 @@ void ObjectUploader::publish(ObjectStore& store, Parts::iterator part) {
   const auto lock = thread_.lock();
   for (const std::string& piece : part->pieces) held_bytes_ -= piece.size();
   if (part->is_covered_by(released_before_)) --overdue_;
+  last_published_ = name;
   parts_.erase(part);
+}
+
+bool ObjectUploader::counts_as_removed(ObjectStore& store, const Part& part) const {
+  if (!part.may_be_complete || missing_files_ == MissingFiles::Rewrite) return false;
+  const auto exists = [&](const std::string& name) { return store.size(name).has_value(); };
+  return missing_files_ == MissingFiles::Skip || !part.restored || std::ranges::none_of(earlier_, exists);
 }
 
 void ObjectUploader::complete_unless_published(ObjectStore& store, Part& part) {
@@ -184,7 +197,7 @@ void ObjectUploader::complete_unless_published(ObjectStore& store, Part& part) {
     complete(store, part);
   } catch (const UploadGone&) {
     if (store.size(part.upload.name)) return;
-    if (part.may_be_complete && missing_files_ == MissingFiles::Skip) {
+    if (counts_as_removed(store, part)) {
       warn(sink_, root_ + part.upload.name +
                       " is gone, and so is its upload; it counts as published and removed, and is not written again. If no reader removes "
                       "files, its rows are lost; 'sink.missing-files' = 'rewrite' (missing_files in C++) prevents that");

@@ -18,6 +18,7 @@ inline constexpr std::size_t kObjectPieceBytes = 5 << 20;
 
 /// What to do if a closed file and its upload are both gone, because a reader removed the published file or the upload was aborted.
 enum class MissingFiles : std::uint8_t {
+  Auto,     // Rewrite if a file that the sink published earlier still exists, which a reader would have removed first; otherwise Skip
   Rewrite,  // writes the file again, or fails if the checkpoint lacks some of its rows
   Skip,     // assumes that it was published
 };
@@ -75,6 +76,7 @@ class ObjectUploader {
   void send_piece(ObjectStore& store, Part& part);
   void publish(ObjectStore& store, Parts::iterator part);
   void complete_unless_published(ObjectStore& store, Part& part);
+  bool counts_as_removed(ObjectStore& store, const Part& part) const;
   void complete(ObjectStore& store, Part& part);
   bool lacks_upload(const Part& part) const { return begins_early_ && !part.restored && part.upload.id.empty(); }
 
@@ -83,6 +85,9 @@ class ObjectUploader {
   const std::string sink_;   // its name
   const bool begins_early_;  // uploads, since there are checkpoints
   const MissingFiles missing_files_;
+  std::vector<std::string>& stored_last_;  // state: the last part that this task has published, if any
+  std::vector<std::string> earlier_;       // those of all tasks in the restored checkpoint
+  std::string last_published_;
   ConnectionPool<ObjectStore> stores_;
   Parts parts_;
   std::size_t held_bytes_ = 0;  // of their pieces

@@ -124,7 +124,7 @@ struct ParquetObjectFiles {
   std::string prefix = "part";
   ParquetEncoding encoding = {};
   std::uint64_t roll_bytes = 128 << 20;
-  MissingFiles missing_files = MissingFiles::Skip;
+  MissingFiles missing_files = MissingFiles::Auto;
 
   template <class Function>
   detail::PartitionedParquet<ParquetObjectFiles, Function> partitioned_by(Function partition_of) const {

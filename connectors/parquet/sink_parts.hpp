@@ -46,7 +46,7 @@ class LocalPartStore final : public PartStore {
 
 std::unique_ptr<PartStore> local_part_store(const std::filesystem::path& directory, const std::string& prefix);
 std::unique_ptr<PartStore> object_part_store(const ObjectServer& server, const std::string& directory, const std::string& prefix,
-                                             MissingFiles missing_files = MissingFiles::Skip);
+                                             MissingFiles missing_files = MissingFiles::Auto);
 
 class ParquetParts {
  public:

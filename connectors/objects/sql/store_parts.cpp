@@ -15,7 +15,7 @@ GraphNode StoreWriting::describe(GraphNode node) const {
 
 StoreWriting store_writing(const FileTable& table, const WritePlan& plan) {
   const MessageFormat format{.format = RowFormat::Text};
-  const bool rewrites_missing = table.spec().options.choice("sink.missing-files", {"rewrite", "skip"}) == 0U;
+  const auto missing_files = table.spec().options.choice("sink.missing-files", {"auto", "rewrite", "skip"});
   const ObjectWriting parts{.server = {},
                             .directory = store_path_of(table.spec().options).folder(),
                             .prefix = "part",
@@ -23,7 +23,7 @@ StoreWriting store_writing(const FileTable& table, const WritePlan& plan) {
                             .roll_bytes = table.has_lines() ? table.rolling().bytes : 0,
                             .roll_after = table.rolling().age,
                             .compression = table.compression(),
-                            .missing_files = rewrites_missing ? MissingFiles::Rewrite : MissingFiles::Skip};
+                            .missing_files = static_cast<MissingFiles>(missing_files.value_or(0))};
   return {table.spec().options, parts, table.rolling().at_checkpoints, SuccessFiles::of(table), TableOverwrite::of(table, plan)};
 }
 

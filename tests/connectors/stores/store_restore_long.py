@@ -58,12 +58,22 @@ class InS3(Restores, DistantStoreTest):
     server = S3
 
     def test_a_closed_file_whose_upload_was_aborted_is_written_again_on_request(self):
-        options = {"connector": "filesystem", "path": f"{self.place}/copied", "format": "csv", "sink.missing-files": "rewrite"}
+        self.check_aborted_upload({"sink.missing-files": "rewrite"}, earlier_files=0)
+
+    def test_a_closed_file_whose_upload_was_aborted_is_written_again_if_earlier_files_exist(self):
+        self.check_aborted_upload({}, earlier_files=2)
+
+    def check_aborted_upload(self, more, earlier_files):
+        options = {"connector": "filesystem", "path": f"{self.place}/copied", "format": "csv", **more}
         copied = f"CREATE TABLE copied (id INT) WITH ({sql_options(options | self.access)});"
         script = f"""CREATE TABLE clicks (id INT)
               WITH ('connector' = 'filesystem', 'path' = 'in', 'format' = 'csv', 'source.monitor-interval' = '20ms');
             {copied} INSERT INTO copied SELECT id FROM clicks;"""
+        query = copied.replace(self.proxy.url, self.store.url) + "TABLE copied;"
         aborted = set()
+
+        def is_complete():
+            return Counter(self.rows(query)) == Counter({f"+I[{each}]": count for each, count in self.clicks.items()})
 
         def withhold(request):
             if "copied" in request.path and "partNumber" in request.query:
@@ -71,15 +81,17 @@ class InS3(Restores, DistantStoreTest):
                 return xml_error(503, "SlowDown")
             return None
 
+        job = self.launch(*LOCAL, script=script)
+        for _ in range(earlier_files):
+            self.click(1)
+            self.wait_for(job, is_complete, "an earlier file")
         self.proxy.rule = withhold
         self.click(1)
-        job = self.launch(*LOCAL, script=script)
         self.wait_for(job, lambda: aborted, "the publication of the file")
         self.kill(job)
         self.proxy.rule = lambda request: xml_error(404, "NoSuchUpload") if request.query.get("uploadId") in aborted else None
         job = self.launch(*LOCAL, "--resume", script=script)
-        query = copied.replace(self.proxy.url, self.store.url) + "TABLE copied;"
-        self.wait_for(job, lambda: self.rows(query) == [f"+I[{each}]" for each in self.clicks], "the row")
+        self.wait_for(job, is_complete, "the row")
 
     def test_a_restore_fails_if_an_upload_with_rows_was_aborted(self):
         """A JSON file stays open across checkpoints. The local CSV files appear with each checkpoint."""
