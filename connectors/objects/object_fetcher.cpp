@@ -32,11 +32,16 @@ ObjectFetcher::ObjectFetcher(const ObjectReading& reading, std::vector<std::stri
       thread_(context) {
   const std::string place = reading_.server.root + reading_.path;
   std::erase_if(splits_, [&](const std::string& split) { return !split.starts_with(place); });
-  if (!start_listing(context) || context.state().restored() || !splits().empty()) return;
-  if (!reading_.look_every && !reading_.may_be_empty)
+  if (!start_listing(context) || context.state().restored()) return;
+  const std::string folder = place.ends_with('/') ? place : place + "/";
+  const auto is_read = [&](const std::string& split) { return !reading_.is_table || split == place || split.starts_with(folder); };
+  if (std::ranges::any_of(splits(), is_read)) return;
+  if (!reading_.look_every && !reading_.is_table)
     throw PermanentFailure("nothing under " + place + " has a name like '" + reading_.names + "'; correct the path, or set .follow");
-  if (context.task() == 0 && reading_.path.find_first_of("*?[") != std::string::npos)
+  if (context.task() != 0) return;
+  if (reading_.path.find_first_of("*?[") != std::string::npos)
     warn(source_, place + " has no files; glob patterns work only for local files, so name a directory or a file");
+  else if (!reading_.look_every) warn(source_, place + " has no files, so the table is empty; if it should have rows, check its path");
 }
 
 bool ObjectFetcher::start_listing(OperatorContext& context) {

@@ -27,7 +27,7 @@ struct ObjectReading {
   std::optional<Duration> look_every;  // empty: new objects are not followed
   BadRowOptions errors;
   std::size_t side_by_side = 1;
-  bool may_be_empty = false;  // otherwise a new job fails if it finds no object and follows none
+  bool is_table = false;  // the path names an object or a folder, and a bounded read of nothing warns instead of failing
   /// Removes splits from a listing. It is called on another thread, and may block and throw as a store does.
   std::function<void(std::vector<std::string>&, const StopSignal&)> exclude = {};
 };

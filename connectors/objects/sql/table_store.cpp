@@ -93,7 +93,7 @@ ObjectReading object_reading_of(const FileTable& table, BadRows bad_rows) {
                         .look_every = table.monitor_interval(),
                         .errors = {bad_rows},
                         .side_by_side = kSideBySide,
-                        .may_be_empty = true};
+                        .is_table = true};
   if (reading.look_every) return reading;
   reading.exclude = [options, whole = reading.server.root + reading.path](std::vector<std::string>& names, const StopSignal& stop) {
     exclude_overwritten(names, whole, *store_directory_of(options, stop));

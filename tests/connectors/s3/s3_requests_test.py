@@ -55,6 +55,12 @@ class Requests(ScriptTest):
         self.assertNotIn("glob", self.sql(scan()))
         self.assertIn("glob patterns work only for local files", self.sql(scan().replace("shop/t", "shop/t/*.json")))
 
+    def test_a_bounded_read_of_nothing_warns(self):
+        self.assertIn("s3://shop/t has no files", self.sql(scan()))
+        sibling = b"<ListBucketResult><Contents><Key>trips/1.json</Key><Size>1</Size></Contents></ListBucketResult>"
+        self.store.rule = lambda request: Answer(200, sibling) if request.query.get("prefix") == "t" else EMPTY
+        self.assertIn("s3://shop/t has no files", self.sql(scan()))
+
     def test_a_refusal_is_not_repeated(self):
         self.store.rule = lambda _request: xml_error(403, "AccessDenied")
         self.assertIn("failed to list s3://shop/t: AccessDenied", self.sql(scan(), status=1))
