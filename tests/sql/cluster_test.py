@@ -4,6 +4,7 @@
 import json
 import unittest
 
+from effort import long_only
 from nodes import ClusterTest, free_addresses
 from shop import FILTERED, RENAMED, STATE, TOTALS
 
@@ -57,6 +58,7 @@ class UnusedSlots(ClusterTest):
         before = newest()
         self.wait_until(lambda: newest() > before, "a checkpoint")
 
+    @long_only
     def test_the_loss_of_a_node_without_tasks_does_not_restart_the_job(self):
         script = """CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5', 'scan.parallelism' = '${TASKS}');
             CREATE TABLE hole (n INT) WITH ('connector' = 'blackhole', 'sink.parallelism' = '${TASKS}');

@@ -89,7 +89,8 @@ void SimulatedWorker::on_packet(const message::Packet& packet) {
     for (const Task& one : tasks_) {
       if (one.finished) finished.push_back(one.number);
     }
-    tell(wire::WorkerReport{went_.has_value(), planned_ ? wire::encode(shape_) : "", finished, triggered_, "", 0, static_cast<std::uint32_t>(peers_.size())});
+    const auto workers = static_cast<std::uint32_t>(peers_.size());
+    tell(wire::WorkerReport{went_.has_value(), planned_ ? wire::encode(shape_) : "", finished, triggered_, "", 0, workers});
     if (failure_) surroundings_.tell_node(*failure_);
   });
 }

@@ -262,7 +262,8 @@ TEST_CASE("a draining node stays until a node that stays has the bundles that jo
   bench.other_says(wire::MayLeave{kSelf.incarnation, {"one", "two"}});
   const wire::FetchBundle probe = bench.other_hears<wire::FetchBundle>();
   bench.other_says(wire::BundlePiece{"one", probe.offset, "", "there is no bundle one"});
-  CHECK(bench.other_hears<wire::KeepBundle>().sha256 == "one");
+  bench.other_says(wire::MayLeave{kSelf.incarnation, {"one", "two"}});
+  CHECK(bench.other_hears<wire::FetchBundle>().sha256 == "one");
   CHECK_FALSE(bench.is_ready(drained));
   bench.other_says(wire::BundlePiece{"one", probe.offset, "", ""});
   CHECK(drained.wait_for(kPatience) == std::future_status::ready);
