@@ -73,6 +73,17 @@ public class Thirds extends AggregateFunction<String, Thirds.Sum> {
   }
 }"""
 
+BOXES = """
+import org.apache.flink.table.annotation.DataTypeHint;
+import org.apache.flink.table.functions.ScalarFunction;
+
+@SuppressWarnings("serial")
+public class Boxes extends ScalarFunction {
+  public static class Box { int value; int OTHER; }
+  public @DataTypeHint(value = "RAW", bridgedTo = Box.class) Box eval(Integer x) { Box box = new Box(); box.value = x; return box; }
+  public int eval(@DataTypeHint(value = "RAW", bridgedTo = Box.class) Box box, String shop) { return box.value; }
+}"""
+
 
 def jar_of(name, text):
     with tempfile.TemporaryDirectory() as folder:
@@ -180,6 +191,20 @@ class OwnJars(JavaTest):
             SELECT thirds(x) FROM TABLE(HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '0.001' SECOND, INTERVAL '0.002' SECOND))
             GROUP BY window_start, window_end""")  # a window merges serialized copies of its slices
         self.assertIn("[0.666 1001 [0.333, 0.333] 7 8 1.5]", said)
+
+    def test_a_join_refuses_other_fields_in_a_raw_class(self):
+        self.declare("Boxes", BOXES.replace("OTHER", "weight"))
+        query = """INSERT INTO totals SELECT s.shop, SUM(boxes(box, d.shop)), COUNT(*)
+            FROM (SELECT shop, boxes(qty) AS box FROM sales WHERE qty > 0) s JOIN (SELECT DISTINCT shop FROM sales) d ON s.shop = d.shop
+            GROUP BY s.shop;"""
+        for _ in range(2):
+            job = self.start("sql", self.script("totals.sql", self.declarations + query), *RESUME)
+            self.sell()
+            self.wait_for_totals()
+            job.terminate()
+            job.wait(SECONDS)
+        self.declare("Boxes", BOXES.replace("OTHER", "amount"))  # the fields are serialized in the order of their names
+        self.assertRegex(self.weir("sql", "totals.sql", *RESUME, status=2), r"(?s)class RAW:Boxes\$Box.*amount int.*--accept 'totals/")
 
 
 class ChangingJar(JavaTest):

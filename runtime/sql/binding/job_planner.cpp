@@ -100,11 +100,14 @@ struct JobPlanner::Parts {
   WholeTransactions whole_transactions = WholeTransactions::Auto;
   std::vector<PlannedMirror> mirrors = {};
   std::map<std::string, std::uint64_t> functions = {};
+  std::map<std::string, std::string> raw_layouts = {};
   NamedRelations::StoredViews stored_views = {};
   std::map<std::string, std::string> paused_views = {};  // with their errors
 
   void record_functions(const Catalog& catalog) {
-    if (catalog.user_functions() != nullptr) functions = catalog.user_functions()->definitions();
+    if (catalog.user_functions() == nullptr) return;
+    functions = catalog.user_functions()->definitions();
+    raw_layouts = catalog.user_functions()->raw_layouts();
   }
 
   void set_whole_transactions(const ScriptSettings& settings) {
@@ -252,7 +255,7 @@ PlannedJob JobPlanner::plan(PlanBasis basis) {
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
     const std::string record = ordering.made.record();
     *relations = {.sinks = plan.sinks, .streams = builder.streams(), .states = builder.states(), .functions = parts_->functions};
-    JobGraph graph = finish_with_signatures(std::move(builder), {parts_->state_names, record}, location);
+    JobGraph graph = finish_with_signatures(std::move(builder), {parts_->state_names, record, parts_->raw_layouts}, location);
     graph.whole_transactions = parts_->whole_transactions;
     return PlannedJob{std::move(graph),          std::move(text),   record,
                       endless_state(plan.sinks), std::move(states), bounded() ? std::vector<std::string>() : file_sinks(plan.sinks)};

@@ -1,5 +1,6 @@
 #include <weir/sql/signature_operator.hpp>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -28,6 +29,8 @@ void declare_signature(const StateSignature& of_rows, OperatorContext& context) 
     if (name == plan_record::kSetting) state.setting(name, text, "");
     else state.setting(name, {.value = text, .effect = premises::kRowsRemain, .consent = consent::kAccept, .describes_plan = true});
   }
+  for (const auto& [name, layout] : of_rows.raw_layouts)
+    state.setting("class " + name, {layout, "its stored values would be read into the wrong fields", consent::kAccept});
   if (!of_rows.columns.empty())
     state.setting("columns", {of_rows.columns, "its stored rows cannot be read with the new columns", consent::kRefused});
   if (!of_rows.updating_input.empty())
@@ -67,6 +70,22 @@ class SignatureOperator final : public rows::ForwardingOperator, public Operator
   std::vector<std::string>* stored_ = nullptr;  // null if the operator has no state after all
 };
 
+bool has_nested_field(const rows::DataType& type, const std::string& name) {
+  return std::ranges::any_of(type.fields,
+                             [&](const rows::Field& field) { return field.name == name || has_nested_field(field.type, name); });
+}
+
+/// Selects the layouts of the RAW types that occur in the columns of the relation or of its inputs.
+std::map<std::string, std::string> raw_layouts_in(const Relation& relation, std::map<std::string, std::string> layouts) {
+  std::erase_if(layouts, [&](const auto& layout) {
+    const auto has_type = [&](const Relation& each) {
+      return std::ranges::any_of(each.columns(), [&](const Attribute& column) { return has_nested_field(column.type, layout.first); });
+    };
+    return !has_type(relation) && std::ranges::none_of(relation.inputs(), [&](const RelationPtr& input) { return has_type(*input); });
+  });
+  return layouts;
+}
+
 void rename_states(JobGraph& graph, const StateNames& names, const Location& location) {
   std::set<std::string> taken;
   for (GraphNode& node : graph.nodes) {
@@ -82,7 +101,10 @@ JobGraph finish_with_signatures(GraphBuilder builder, const SignedJob& job, cons
   std::set<NodeId> joins;
   for (const auto& [relation, nodes] : builder.states()) {
     for (const NodeId node : nodes) {
-      if (!builder.reads_table(node)) by_node[node] = signature_of(*relation, builder, job.names);
+      if (!builder.reads_table(node)) {
+        by_node[node] = signature_of(*relation, builder, job.names);
+        by_node[node].raw_layouts = raw_layouts_in(*relation, job.raw_layouts);
+      }
       if (as_regular_join(*relation) != nullptr || dynamic_cast<const MultiwayJoin*>(relation) != nullptr ||
           dynamic_cast<const StarJoin*>(relation) != nullptr)
         joins.insert(node);

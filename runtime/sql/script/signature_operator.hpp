@@ -10,7 +10,8 @@ namespace weir::sql {
 
 struct SignedJob {
   StateNames names;
-  std::string plan_record;  // see dataflow/plan_record.hpp
+  std::string plan_record;                         // see dataflow/plan_record.hpp
+  std::map<std::string, std::string> raw_layouts;  // see UserFunctions::raw_layouts()
 };
 
 /// Finishes the builder's graph, renames the states as the script requests, and makes each stateful operator declare its signature. Throws

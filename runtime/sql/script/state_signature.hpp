@@ -29,6 +29,8 @@ struct StateSignature {
   std::string updating_input = {};
   /// The states and sources that may send retractions to this state. Empty if it ignores the retraction of a row that it never saw.
   std::vector<std::string> retracted_by = {};
+  /// The layouts of the RAW types that the state may hold. Unlike `texts`, they come from a jar, so they are compared even between plans.
+  std::map<std::string, std::string> raw_layouts = {};
 };
 
 /// Describes a value of DEFINE or MEASURES by the origin of its column.

@@ -109,6 +109,9 @@ std::shared_ptr<const rows::UserCall> UserFunctions::bind(const CatalogEntry& en
     rows::MessageWriter request = rows::user_request(rows::UserRequest::Bind);
     properties.merge(code_->properties(loaded.function, request.add(loaded.function.name).add_number(std::ssize(arguments)).add(encoded)));
   }
+  for (const auto& property : properties) {
+    if (property.first.starts_with("RAW:")) raw_layouts_.insert(property);
+  }
   rows::UserSignature signature = user_signature_of(loaded.function, std::move(properties), arguments);
   signature.time_zone = settings_.time_zone;
   call = std::make_shared<rows::UserCall>(loaded.function, loaded.variant, std::move(signature));

@@ -3,7 +3,8 @@
 //
 //   Describe   kind: scalar, table or aggregate;   name N, optional N: for the parameter with index N, if it has a name
 //   Bind       returns: a type, for a table function a ROW;   takes: a ROW of the parameter types, unless any are accepted;
-//              deterministic, retracts, merges: true or false;   accumulator: a description of its type
+//              deterministic, retracts, merges: true or false;   accumulator: a description of its type;
+//              RAW:CLASS: the layout of each RAW type in the result, under the name of the field that carries it
 //
 // A Python job is planned before its processes exist, so it declares these properties as options of CREATE FUNCTION. Not thread-safe.
 #pragma once
@@ -41,6 +42,8 @@ class UserFunctions {
 
   /// By the name of each function that has been loaded, a hash of its class and its job parameters.
   const std::map<std::string, std::uint64_t>& definitions() const { return definitions_; }
+  /// The layouts of the RAW types that the bound calls return, by the name of the field that carries each.
+  const Properties& raw_layouts() const { return raw_layouts_; }
 
  private:
   struct Loaded {
@@ -58,6 +61,7 @@ class UserFunctions {
   const rows::TableConnectors& connectors_;
   std::vector<std::string> jars_;
   std::map<std::string, std::uint64_t> definitions_;
+  Properties raw_layouts_;
   std::map<std::string, std::vector<Loaded>> loaded_;  // by name
 };
 

@@ -43,8 +43,7 @@ final class AccumulatorSerializer {
     declared = serializerOf(type);
     Set<DataType> rounded = Collections.newSetFromMap(new IdentityHashMap<>());
     addRoundedParts(type, rounded);
-    exact =
-        rounded.isEmpty() ? null : serializerOf(DataTypeUtils.transform(type, part -> rounded.contains(part) ? asRaw(part) : part));
+    exact = rounded.isEmpty() ? null : serializerOf(DataTypeUtils.transform(type, part -> rounded.contains(part) ? asRaw(part) : part));
   }
 
   private static TypeSerializer<Object> serializerOf(DataType type) {

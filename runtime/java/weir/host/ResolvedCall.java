@@ -114,6 +114,7 @@ final class ResolvedCall {
     answer.add("returns").add(Types.transferable(resultOrRow())).add("deterministic").add(String.valueOf(function.isDeterministic()));
     if (!parameters.isEmpty())
       answer.add("takes").add(Types.transferable(DataTypes.ROW(parameters.toArray(new DataType[0])).getLogicalType()));
+    Types.describeRawTypes(result.getLogicalType(), answer);
     if (accumulator == null) return;
     answer.add("accumulator").add(Types.stored(accumulator.getLogicalType()));
     answer.add("retracts").add(String.valueOf(retract() != null)).add("merges").add(String.valueOf(merge() != null));

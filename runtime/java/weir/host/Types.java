@@ -55,6 +55,12 @@ final class Types implements DataTypeFactory {
   /** Returns the type of an accumulator. A RAW type lists the fields of its class, on which its serialized form depends. */
   static String stored(LogicalType type) { return sql(type, raw -> "RAW(" + layout(raw.getDefaultConversion(), new HashSet<>()) + ")"); }
 
+  /** Adds the name and the layout of each RAW type within a type. */
+  static void describeRawTypes(LogicalType type, MessageWriter answer) {
+    if (type instanceof RawType<?> raw) answer.add(RawValues.carrier(raw).getFieldNames().get(0)).add(stored(raw.copy(true)));
+    for (LogicalType part : type.getChildren()) describeRawTypes(part, answer);
+  }
+
   /** A structured type becomes a ROW. */
   private static String sql(LogicalType type, Function<RawType<?>, String> rawSql) {
     List<String> parts = type.getChildren().stream().map(part -> sql(part, rawSql)).toList();
