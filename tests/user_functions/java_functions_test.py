@@ -84,6 +84,14 @@ public class Boxes extends ScalarFunction {
   public int eval(@DataTypeHint(value = "RAW", bridgedTo = Box.class) Box box, String shop) { return box.value; }
 }"""
 
+LATE = """
+@SuppressWarnings("serial")
+public class Late extends org.apache.flink.table.functions.TableFunction<Integer> {
+  private int held;
+  public void eval(Integer x) { if (x > 1) held = x; else collect(x); }
+  public void finish() { System.err.println("finished with " + held); if (held > 0) collect(held); }
+}"""
+
 
 def jar_of(name, text):
     with tempfile.TemporaryDirectory() as folder:
@@ -191,6 +199,12 @@ class OwnJars(JavaTest):
             SELECT thirds(x) FROM TABLE(HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '0.001' SECOND, INTERVAL '0.002' SECOND))
             GROUP BY window_start, window_end""")  # a window merges serialized copies of its slices
         self.assertIn("[0.666 1001 [0.333, 0.333] 7 8 1.5]", said)
+
+    def test_finish_is_called_and_fails_the_job_if_it_emits_rows(self):
+        self.declare("Late", LATE)
+        query = "SELECT y FROM (VALUES 0, {}) AS t(x), LATERAL TABLE(late(x)) AS l(y)"
+        self.assertIn("finished with 0", self.query(query.format(1)))
+        self.assertIn("finish() has emitted rows", self.query(query.format(2), status=1))
 
     def test_a_join_refuses_other_fields_in_a_raw_class(self):
         self.declare("Boxes", BOXES.replace("OTHER", "weight"))

@@ -42,6 +42,11 @@ class CalcOperator final : public ContextOperator {
     context().emit(0, std::move(batch));
   }
 
+  Progress finish() override {
+    if (context().watermark() == EventTime::max()) evaluator_.finish();  // otherwise the job is only being stopped
+    return Progress::Done;
+  }
+
  private:
   bool filters_;
   Evaluator evaluator_;

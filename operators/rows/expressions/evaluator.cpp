@@ -82,6 +82,11 @@ class Evaluator::Program {
       if (auto* hosted = dynamic_cast<HostedKernel*>(kernel.get())) hosted->open(task);
     }
   }
+  void finish() {
+    for (const KernelPtr& kernel : kernels_) {
+      if (auto* hosted = dynamic_cast<HostedKernel*>(kernel.get())) hosted->finish();
+    }
+  }
   const RowNumbers& passed() const { return passed_; }
 
   Vectors evaluate(const Vectors& columns, std::size_t size) {
@@ -246,6 +251,7 @@ Evaluator& Evaluator::operator=(Evaluator&& other) noexcept = default;
 Evaluator::~Evaluator() = default;
 
 void Evaluator::open(const OperatorContext& task) { program_->open(task); }
+void Evaluator::finish() { program_->finish(); }
 Vectors Evaluator::evaluate(const Vectors& columns, std::size_t size) { return program_->evaluate(columns, size); }
 const RowNumbers& Evaluator::passed() const { return program_->passed(); }
 

@@ -29,6 +29,8 @@ class Evaluator {
 
   /// Call it in Operator::open(), since NOW, PROCTIME and CURRENT_WATERMARK query the task. The context must outlive the evaluator.
   void open(const OperatorContext& task);
+  /// Tells user-defined table functions that the input has ended. Throws Failure.
+  void finish();
 
   /// Returns one vector per result, over `size` rows. Columns that no expression uses may be null.
   Vectors evaluate(const Vectors& columns, std::size_t size);

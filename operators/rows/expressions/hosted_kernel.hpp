@@ -10,6 +10,8 @@ class HostedKernel : public Kernel {
  public:
   /// Called by Evaluator::open().
   virtual void open(const OperatorContext& task) = 0;
+  /// Called by Evaluator::finish().
+  virtual void finish() = 0;
 };
 
 }  // namespace weir::rows

@@ -20,6 +20,8 @@ class UserKernel final : public HostedKernel {
     if (!native_) instance_.prepare(task);
   }
 
+  void finish() override { instance_.finish(); }
+
   Vector run(const Operands& in) override {
     Vectors arguments;
     for (std::size_t i = 0; i < in.count(); ++i) arguments.push_back(in.expanded(i));

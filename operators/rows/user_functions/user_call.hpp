@@ -32,6 +32,7 @@ struct UserSignature {
   DataType result;
   std::string time_zone;
   bool deterministic = true;
+  bool finishes = false;  // a table function that is to be called at the end of its input
   // For an aggregate function:
   bool retracts = false;
   bool merges = false;

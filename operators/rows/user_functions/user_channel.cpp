@@ -105,6 +105,10 @@ MessageReader UserInstance::ask(const MessageWriter& request, const OperatorCont
   return answer;
 }
 
+void UserInstance::finish() {
+  if (channel_ && call_->signature.finishes) ask(user_request(UserRequest::Finish), nullptr);
+}
+
 std::unique_ptr<UserChannel> UserInstance::open(const OperatorContext* task) const {
   const UserSignature& signature = call_->signature;
   Fields fields = signature.parameters;

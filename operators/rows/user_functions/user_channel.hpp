@@ -9,6 +9,7 @@
 //      attempt, time zone, (job parameter, value)*
 //   3, size, column*                                     Evaluate                metrics, column
 //   4, size, column*, ...                                Aggregate               metrics, ...; see hosted_accumulators.hpp
+//   5                                                    Finish                  metrics
 //
 //   arguments := one part, which is a message of (type, is constant, [column of one row])*
 //   fields    := the parameters, followed by the result
@@ -24,7 +25,7 @@
 
 namespace weir::rows {
 
-enum class UserRequest : std::uint8_t { Describe, Bind, Open, Evaluate, Aggregate };
+enum class UserRequest : std::uint8_t { Describe, Bind, Open, Evaluate, Aggregate, Finish };
 
 MessageWriter user_request(UserRequest kind);
 std::string encode_arguments(const Expressions& arguments);
@@ -55,6 +56,8 @@ class UserInstance {
   MessageWriter request(UserRequest kind, const Vectors& arguments, std::size_t size) const;
   /// Returns what follows the metrics. `task` may be null.
   MessageReader ask(const MessageWriter& request, const OperatorContext* task);
+  /// Tells an opened function that its input has ended, if it wants to know.
+  void finish();
   Vector read_results(MessageReader& answer, std::size_t size) const { return read_column(answer, result_, size); }
 
  private:

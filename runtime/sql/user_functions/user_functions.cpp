@@ -53,6 +53,7 @@ rows::UserSignature user_signature_of(const rows::UserFunction& function, UserFu
           .result = std::move(result),
           .time_zone = {},
           .deterministic = properties["deterministic"] == "true",
+          .finishes = properties["finishes"] == "true",
           .retracts = properties["retracts"] == "true",
           .merges = properties["merges"] == "true",
           .accumulator = properties["accumulator"]};

@@ -1,7 +1,8 @@
 // Resolves the Java and Python functions of one script. As in Flink, a function is loaded when a statement calls it, with the jars and
 // settings that are in force then. The function's process reports its properties (rows/user_channel.hpp):
 //
-//   Describe   kind: scalar, table or aggregate;   name N, optional N: for the parameter with index N, if it has a name
+//   Describe   kind: scalar, table or aggregate;   name N, optional N: for the parameter with index N, if it has a name;
+//              finishes: true, if it takes the request Finish
 //   Bind       returns: a type, for a table function a ROW;   takes: a ROW of the parameter types, unless any are accepted;
 //              deterministic, retracts, merges: true or false;   accumulator: a description of its type;
 //              RAW:CLASS: the layout of each RAW type in the result, under the name of the field that carries it

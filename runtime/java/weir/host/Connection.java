@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.functions.util.ListCollector;
 import org.apache.flink.table.functions.AggregateFunction;
+import org.apache.flink.table.functions.TableFunction;
 import org.apache.flink.table.functions.UserDefinedFunction;
 
 /** Serves one instance of a function. The protocol is in operators/rows/user_functions/user_channel.hpp. */
 final class Connection implements Runnable {
-  private enum Request { DESCRIBE, BIND, OPEN, EVALUATE, AGGREGATE }
+  private enum Request { DESCRIBE, BIND, OPEN, EVALUATE, AGGREGATE, FINISH }
 
   private final SocketChannel channel;
   private final UserClasses classes;
@@ -89,6 +92,7 @@ final class Connection implements Runnable {
       case DESCRIBE -> ResolvedCall.describeFunction(function, answer);
       case BIND -> bind(request, answer);
       case OPEN -> open(request);
+      case FINISH -> finish(answer);
       default -> {
         runner.run(arguments.read(request), request);
         context.writeMetrics(answer);
@@ -115,6 +119,18 @@ final class Connection implements Runnable {
     runner = function instanceof AggregateFunction ? new AggregateRunner(call, arguments) : new EvalRunner(call, arguments, task);
     context = task;
     function.open(context);
+  }
+
+  /** Flink joins the rows of finish() with the task's last input row, which the engine does not keep. */
+  @SuppressWarnings("unchecked")
+  private void finish(MessageWriter answer) throws Exception {
+    var table = (TableFunction<Object>) function;
+    var rows = new ArrayList<Object>();
+    table.setCollector(new ListCollector<>(rows));
+    table.finish();
+    if (!rows.isEmpty())
+      throw new Refusal("finish() has emitted rows, which Weir does not support; emit them in eval(), or use an aggregate");
+    context.writeMetrics(answer);
   }
 
   /** The types are already known from the call. */

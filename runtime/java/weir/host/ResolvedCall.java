@@ -100,8 +100,10 @@ final class ResolvedCall {
   }
 
   static void describeFunction(UserDefinedFunction function, MessageWriter answer) throws NoSuchMethodException {
-    if (function instanceof TableFunction && function.getClass().getMethod("finish").getDeclaringClass() != TableFunction.class)
-      Connection.warn("finish() is never called, so any rows that it would emit are missing: " + function.getClass());
+    if (function instanceof TableFunction && function.getClass().getMethod("finish").getDeclaringClass() != TableFunction.class) {
+      Connection.warn("finish() is called only at the end of the input, and must not emit rows: " + function.getClass());
+      answer.add("finishes").add("true");
+    }
     answer.add("kind").add(kindOf(function));
     List<StaticArgument> named = function.getTypeInference(Types.FACTORY).getStaticArguments().orElse(List.of());
     for (int i = 0; i < named.size(); i++) {
