@@ -2,11 +2,13 @@
 // C++ cannot list the members of a struct, but it can tell that there are more than the listed ones:
 //
 // - An aggregate accepts one initializer for each base class and member. If it accepts one more than are listed, a member is missing.
-// - Any other class is missing a member if it is larger than its listed members can be with padding. A small member can go unnoticed.
+// - Any other class is missing a member if its listed members leave a gap that their alignment does not explain. A member that fits into
+//   the padding before another one goes unnoticed, because it changes neither an offset nor a size.
 //
 // In this file, F is a Field of record.hpp.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <new>
 #include <tuple>
@@ -75,21 +77,98 @@ constexpr bool declares_unlisted_member() {
   }
 }
 
-template <class T, class... F, class... Transient>
-constexpr bool has_unlisted_member(const std::tuple<F...>*, const std::tuple<Transient...>*) {
-  return (declares_unlisted_member<T, F..., Transient...>() || ... || declares_unlisted_member<typename F::owner, F..., Transient...>());
+/// Gives the members of T addresses at compile time, without constructing it. `next` reuses T's tail padding unless T is plain old data.
+template <class T>
+union MemberAddresses {
+  struct Followed {
+    [[no_unique_address]] T record;
+    char next;
+  };
+
+  constexpr MemberAddresses() : bytes{} {}
+  constexpr ~MemberAddresses() {}
+
+  constexpr std::size_t offset_of(const void* address) const {
+    std::size_t offset = 0;
+    while (offset < sizeof(T) && address != &bytes[offset]) ++offset;
+    return offset;
+  }
+
+  char bytes[sizeof(Followed)];
+  Followed followed;
+};
+
+/// Numbers the classes that declare the fields, from 1. A class without fields gets the next number after theirs.
+template <class Owner, class... F>
+constexpr std::size_t owner_number() {
+  std::size_t number = 1;
+  for (const bool is_same : {std::is_same_v<Owner, typename F::owner>..., true}) {
+    if (is_same) break;
+    ++number;
+  }
+  return number;
+}
+
+struct MemberPlace {
+  std::size_t offset;
+  std::size_t size;
+  std::size_t alignment;
+  std::size_t owner;  // see owner_number()
+};
+
+constexpr std::size_t padded_to(std::size_t alignment, std::size_t bytes) { return (bytes + alignment - 1) / alignment * alignment; }
+
+template <class T, class... F>
+constexpr bool has_unexplained_gap(const F&... fields) {
+  const MemberAddresses<T> addresses;
+  const std::array<MemberPlace, sizeof...(F)> places{
+      MemberPlace{addresses.offset_of(__builtin_addressof(addresses.followed.record.*fields.member)), sizeof(typename F::type),
+                  alignof(typename F::type), owner_number<typename F::owner, F...>()}...};
+  constexpr std::size_t table_pointer = std::is_polymorphic_v<T> ? sizeof(void*) : 0;
+  MemberPlace last{0, 0, 1, 0};
+  for (std::size_t offset = 0; offset < sizeof(T); ++offset) {
+    for (const MemberPlace& place : places) {
+      if (place.offset != offset) continue;
+      const std::size_t end = last.offset + last.size;
+      if (offset > padded_to(place.alignment, place.owner == last.owner ? end : padded_to(alignof(T), end) + table_pointer)) return true;
+      if (offset + place.size > end) last = place;
+    }
+  }
+  const std::size_t end = last.owner != 0 ? last.offset + last.size : table_pointer;
+  const std::size_t next = addresses.offset_of(&addresses.followed.next);
+  const bool reuses_padding = next < sizeof(T) || !std::is_trivially_default_constructible_v<T>;
+  return next > (reuses_padding && last.owner == owner_number<T, F...>() ? end : padded_to(alignof(T), end));
+}
+
+/// Offsets are searched byte by byte, which would slow the compiler down for larger classes.
+inline constexpr std::size_t kMaxSearchedBytes = 1024;
+
+template <class Base, class T>
+concept PlainBaseOf = requires(Base* base) { static_cast<T*>(base); };
+
+/// False for aggregates, whose check is exact, for members of virtual or private bases, and for gaps that `alignas` may explain.
+template <class T, class... F>
+concept CheckedByOffsets =
+    !(std::is_aggregate_v<T> && ... && std::is_aggregate_v<typename F::owner>) && sizeof(T) <= kMaxSearchedBytes && !std::is_empty_v<T> &&
+    (PlainBaseOf<typename F::owner, T> && ...) && ((alignof(T) <= alignof(void*)) || ... || (alignof(T) == alignof(typename F::type)));
+
+template <class T, class... F>
+constexpr bool omits_member(const F&... fields) {
+  if ((declares_unlisted_member<T, F...>() || ... || declares_unlisted_member<typename F::owner, F...>())) return true;
+  if constexpr (CheckedByOffsets<T, F...>) return has_unexplained_gap<T>(fields...);
+  else return false;
 }
 
 template <class T>
 constexpr bool has_unlisted_member() {
   constexpr const T* record = nullptr;
-  constexpr const decltype(weir_fields(record))* fields = nullptr;
+  const auto omits = [](const auto&... fields) { return omits_member<T>(fields...); };
   if constexpr (requires { weir_transient_members(record); }) {
-    using Transient = decltype(weir_transient_members(record));
-    if constexpr (std::tuple_size_v<Transient> == 0) return false;
-    else return has_unlisted_member<T>(fields, static_cast<const Transient*>(nullptr));
+    constexpr auto transient = weir_transient_members(record);
+    if constexpr (std::tuple_size_v<decltype(transient)> == 0) return false;
+    else return std::apply(omits, std::tuple_cat(weir_fields(record), transient));
   } else {
-    return has_unlisted_member<T>(fields, static_cast<const std::tuple<>*>(nullptr));
+    return std::apply(omits, weir_fields(record));
   }
 }
 

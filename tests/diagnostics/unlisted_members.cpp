@@ -86,6 +86,66 @@ struct IncompleteConstructed {
 };
 WEIR_RECORD(IncompleteConstructed, name);
 
+struct IncompleteTail {
+  IncompleteTail() = default;
+  std::string name;
+  int count = 0;
+  bool forgotten = false;
+};
+WEIR_RECORD(IncompleteTail, name, count);
+
+class IncompleteBetween {
+ public:
+  bool first = false;
+  bool second = false;
+  double value = 0;
+
+ private:
+  [[maybe_unused]] short forgotten_ = 0;
+
+ public:
+  short last = 0;
+};
+WEIR_RECORD(IncompleteBetween, last, value, second, first);
+
+struct Plain final {
+  Plain() = default;
+  double value;
+  bool flag;
+};
+WEIR_RECORD(Plain, value, flag);
+
+struct Aligned {
+  Aligned() = default;
+  bool flag = false;
+  alignas(64) int count = 0;
+};
+WEIR_RECORD(Aligned, flag, count);
+
+struct Virtual {
+  virtual ~Virtual() = default;
+  bool done = false;
+};
+WEIR_RECORD(Virtual, done);
+
+struct VirtualDerived : Base, Virtual {
+  std::string name;
+  short count = 0;
+};
+WEIR_RECORD(VirtualDerived, id, flag, done, name, count);
+
+struct SharedBase : virtual Base {
+  virtual ~SharedBase() = default;
+  double value = 0;
+};
+WEIR_RECORD(SharedBase, id, flag, value);
+
+struct IncompleteVirtual : Virtual {
+  int count = 0;
+  int forgotten = 0;
+};
+WEIR_RECORD(IncompleteVirtual, done, count);
+
 struct Cached {
   int id = 0;
   std::shared_ptr<int> cache;
