@@ -28,7 +28,9 @@ void require_same_key_bytes(OperatorState& state, const Schema& key) {
   const auto before = state.label(annotation_name("key"), text);
   if (!before) return;
   const Schema stored = parse_schema(*before).or_throw();
-  if (const auto field = moved_key_field(stored, key)) {
+  std::optional<std::string> field = moved_key_field(stored, key);
+  if (!field) field = moved_key_element(stored, key);
+  if (field) {
     throw Failure(
         "operator '" + state.scope().operator_name + "' cannot restore its state: the field '" + *field +
         "' of its key has another position; keep the order of the fields, or give the operator another name to start with empty state. " +

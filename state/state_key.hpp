@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string>
 
 #include <weir/record/codec.hpp>
@@ -31,6 +32,10 @@ inline std::uint64_t group_hash(const StateKey& key) { return key.group; }
 
 /// What of a key's schema its bytes depend on.
 std::string key_shape(const Schema& schema);
+
+/// Returns the path of a tuple element or a renamed field whose type shows that it was stored at another position. The keys must have the
+/// same shape. Elements of equal types cannot be told apart.
+std::optional<std::string> moved_key_element(const Schema& stored, const Schema& mine);
 
 /// Throws Failure when keys of state `name` that were stored with one schema are others, and perhaps another task's, when
 /// read with another: of a key only integers and decimals may become wider, and float double.
