@@ -10,6 +10,7 @@ import tempfile
 import time
 from pathlib import Path
 
+import samples
 from view_reads import ROOT, call, free_address, wait_until
 
 SCRIPT = """
@@ -55,6 +56,8 @@ def main():
             finally:
                 node.kill()
     for origin, each in changes.items():
+        for change in each:
+            samples.record(origin, "Weir", pause_ms=change["pause_ms"], took_s=(change["ended_ms"] - change["asked_ms"]) / 1000)
         seconds = statistics.median(change["ended_ms"] - change["asked_ms"] for change in each) / 1000
         pauses = sorted(change["pause_ms"] for change in each)
         print(f"from {origin}: {each[0]['moved_bytes'] >> 20} MiB of state in {seconds:.1f} s; pauses in ms: {pauses}")

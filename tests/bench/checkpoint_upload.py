@@ -2,8 +2,15 @@
 """What uploading checkpoints costs. WEIR names the binary, and SeaweedFS on loopback is the store.
 
 Each Nexmark script runs twice at the same time, without and with --checkpoint-dir, so that both jobs see the same noise. They read JSON
-files that arrive at a steady rate, with one task per node, and are measured when a checkpoint of all the input is uploaded. README.md
-explains the columns. A second table shows the bytes that are uploaded when a part of a large state changes.
+files that arrive at a steady rate, with one task per node, and are measured when a checkpoint of all the input is uploaded.
+A second table shows the bytes that are uploaded when a part of a large state changes.
+
+Those bytes exclude the indexes and the periodic full checkpoints. The columns of the first table are:
+
+  Difference      The additional CPU time of the job that uploads. It includes effects on the other threads, and is noisy.
+  Upload threads  The CPU time of the threads named weir.upload, relative to the other threads of the same job.
+  Loopback        The same ratio for merely sending as many bytes over loopback, with sendfile or TLS, and without checksums.
+  Startup ms      The cost of loading the S3 client and claiming the directory, once per process. The other columns exclude it.
 """
 
 import argparse

@@ -8,6 +8,7 @@ from statistics import median
 
 import kafka
 import peers
+import samples
 import sql_peers
 from peers import ROOT, Failure, call
 
@@ -50,12 +51,13 @@ class Weir:
         return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
 
-def compare(engines, rounds, seconds_per_unit):
+def compare(case, engines, rounds, seconds_per_unit):
     """Describes the cost of each of two engines, and the ratio of the second to the first."""
     costs = {name: [] for name in engines}
     for number in range(rounds):
         for name in reversed(engines) if number % 2 else engines:
             costs[name].append(seconds_per_unit(engines[name]) * 1e9)
+            samples.record(case, name, ns=costs[name][-1])
     figures = [f"{name} {median(all_):.0f} ns ({min(all_):.0f} to {max(all_):.0f})" for name, all_ in costs.items()]
     first, second = map(median, costs.values())
     return f"{', '.join(figures)}, {second / first:.1f} times"

@@ -1,4 +1,25 @@
-"""Builds and runs the circuits in tests/bench/dbsp, for sql_peers.py and tpc_views.py."""
+"""Builds and runs the circuits in tests/bench/dbsp, for sql_peers.py and tpc_views.py.
+
+    deploy/test --bench peers --sql --engines dbsp --sizes 200000,1000000
+    deploy/test --bench peers --views --dbsp
+
+DBSP is the engine of Feldera. It needs Rust 1.93 or later, and its first build takes about 20 minutes of CPU time, in build/peers/dbsp or
+in CARGO_TARGET_DIR. The circuits are hand-written. They are not the output of Feldera's SQL compiler and run without its connectors, so the
+figures compare Weir SQL with the engine and not with the product. q10, which measures a file connector, has no circuit.
+
+Both engines read the same JSON lines and discard their results. DBSP's time includes its background merge threads, and "of which reading"
+is its main thread's time for reading and parsing. Beforehand, all columns must be equal after applying the retractions, with batches of
+1,000 events and with those of the measurement.
+
+DBSP has one worker, state in memory, no checkpoints, mimalloc, and 40,000 events per transaction, as in Feldera's own Nexmark benchmark.
+serde_json skips the strings that a query does not use. Values cannot be NULL, and days and decimals are integers. A waterline 4 seconds
+behind discards closed windows and both sides of the joins in q4, q6 and q9. That assumes that no row is late, which Weir assumes only after
+SET 'late-rows' = 'none'; the scripts do not set it.
+
+A circuit takes the cheaper plan even if an SQL compiler might not find it. MIN, MAX, top-n and sessions are chain aggregates that do not
+store their input. q5 counts per slide before it assigns windows, the distinct counts of q15 and q16 share one index, q21 uses no regular
+expression, and q23 joins persons with auctions first. A Z-set has no order, so each bid carries its line number to break ties as Weir does.
+"""
 
 import os
 import sys

@@ -9,13 +9,14 @@ round    The engines run in turns and discard the result. A figure is the CPU ti
          Weir's time, and then gives a lower bound.
 
 All shapes have their first round before any has its second. Figures are kept in build/peers/disk-runs.jsonl at once.
+
+The files of both stores stay in the page cache; disk/disk.py measures state that does not fit it. Flink has Bloom filters, incremental
+checkpoints and four times Weir's memory, which is 16 MiB by default because Weir's write buffers get at least 8 MiB.
 """
 
 import argparse
-import contextlib
 import json
 import math
-import os
 import shutil
 import subprocess
 import sys
@@ -23,7 +24,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 
-import peers
+import samples
 import sql_peers
 from peers import ROOT, WORK, Failure, call
 from peers_report import geometric_mean, markdown
@@ -122,17 +123,7 @@ class FlinkOnRocksDb(sql_peers.Flink):
     def start(self):
         settings = [word for name, value in self.settings.items() for word in ("--set", f"{name}={value}")]
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
-        java, *options = peers.JAVA.split()
-        command = [java, "-XX:-UseDynamicNumberOfCompilerThreads", *options, sql_peers.JAR, "-", *settings]
-        self.process = subprocess.Popen(command, text=True, **pipes)
-
-    def compiling_seconds(self):
-        ticks = 0
-        for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
-            with contextlib.suppress(OSError):  # the thread has ended
-                name, _, fields = (thread / "stat").read_text().rpartition(")")
-                ticks += sum(map(int, fields.split()[11:13])) if "CompilerThre" in name else 0
-        return ticks / os.sysconf("SC_CLK_TCK")
+        self.process = subprocess.Popen([*sql_peers.JAVA.split(), sql_peers.JAR, "-", *settings], text=True, **pipes)
 
     def seconds(self, script, limit=math.inf):
         """Returns the CPU time without that of the JIT compiler, and whether the run was cancelled at the limit, which includes it."""
@@ -158,10 +149,12 @@ def round_of(name, options, flink):
     empty, full = script_of(name, 0), script_of(name, options.rows)
     weir_idle, weir_full = (weir_seconds(options.weir, script, options.state_mib * 1024) for script in (empty, full))
     run = {"shape": name, "Weir": weir_full - weir_idle}
+    samples.record(name, "Weir", seconds=run["Weir"])
     if flink:
         idle, _ = flink.seconds(empty)
         seconds, is_stopped = flink.seconds(full, idle + options.stop_at * run["Weir"])
         run |= {"Flink": seconds - idle, "stopped": is_stopped}
+        samples.record(name, "Flink", seconds=run["Flink"], stopped=is_stopped)
     return run
 
 

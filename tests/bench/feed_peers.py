@@ -3,6 +3,12 @@
 
 All engines must give equal answers on a small file. Then they run in turns on that and on a large one, which repeats its rows. A figure
 is the difference in processor time, so start-up does not count. Weir takes a checkpoint every second; the others have one thread.
+
+The inputs need 3 GB in build/peers, and stay in the page cache. Each job reads three fields, or the whole line, and sums by a string key;
+two more convert a file to another format. Weir's C++ jobs use plain structs with std::string, and write to a blackhole when timed. DuckDB
+and ClickHouse take no checkpoints. The simdjson loop does not fully validate the parts that it skips, and the loop for log lines calls the
+job's own function. `--only events --input FILE` measures a file of your own, such as github_events.json of simdjson-data with an object per
+line.
 """
 
 import argparse

@@ -3,6 +3,8 @@
 
 Events are PostgreSQL commits of one row, or Kafka messages. Processor time is that of the worker, and of the node apart. The case
 "flink" runs the at-least-once job on Flink, whose only process counts as the node. The case "view" queries the new rows every 10 ms.
+
+Run by deploy/test --bench freshness. The servers and clients share the engine's cores.
 """
 
 import argparse
@@ -20,7 +22,9 @@ import threading
 import time
 import unittest
 from pathlib import Path
+from typing import NamedTuple
 
+import samples
 from peers import JAVA
 from scaling import built_weir, start_nodes
 from sql_peers import JAR, build_flink_sql
@@ -122,6 +126,15 @@ class FromKafka:
 CASES = dict.fromkeys(["view", "subscriber", "jdbc"], FromPostgres) | dict.fromkeys(["exactly-once", "at-least-once", "flink"], FromKafka)
 
 
+class Cost(NamedTuple):
+    worker_percent: float
+    node_percent: float
+    written_kb_s: float
+
+    def __str__(self):
+        return f"{self.worker_percent:.2f} + {self.node_percent:.2f} %, {self.written_kb_s:.0f} kB/s"
+
+
 def cost_of(node, act):
     """The shares of a core that the worker and the node use during the call, and the bytes that they write."""
     workers = [int(child) for file in Path(f"/proc/{node}/task").glob("*/children") for child in file.read_text().split()]
@@ -133,7 +146,7 @@ def cost_of(node, act):
     before = totals()
     act()
     seconds, worker, both, written = (after - first for first, after in zip(before, totals(), strict=True))
-    return f"{100 * worker / seconds:.2f} + {100 * (both - worker) / seconds:.2f} %, {written / seconds / 1000:.0f} kB/s"
+    return Cost(100 * worker / seconds, 100 * (both - worker) / seconds, written / seconds / 1000)
 
 
 def start_job(stack, options, script, name):
@@ -144,7 +157,7 @@ def start_job(stack, options, script, name):
             stack, *JAVA.split(), JAR, script, "--set", "execution.checkpointing.interval=10s", stderr=subprocess.DEVNULL
         ).pid
     address, (node,) = start_nodes(stack, options.weir, script.parent, 1)
-    if name == options.cases[0]:
+    if name == options.cases[0] and not options.without_idle:
         print(f"| no job | | | | {cost_of(node, lambda: time.sleep(options.seconds))} |")
     call(options.weir, "submit", script, "--node", address)
     return address, node
@@ -167,11 +180,15 @@ def measure(stack, options, servers, name):
     skipped = options.warm_up * options.rate
     send(0, options.warm_up)
     busy = cost_of(node, lambda: send(skipped, options.seconds))
+    wait_until(lambda: len(results()) >= skipped + options.seconds * options.rate)
     time.sleep(options.settle)
-    idle = cost_of(node, lambda: time.sleep(options.seconds))
+    idle = "" if options.without_idle else cost_of(node, lambda: time.sleep(options.seconds))
     delays = [seen - sent for sent, seen in sorted(results())[skipped:]]
     assert len(delays) == options.seconds * options.rate, f"{len(delays)} results"
-    print(f"| {name} | {statistics.median(delays):.0f} | {statistics.quantiles(delays, n=100)[98]:.0f} | {busy} | {idle} |", flush=True)
+    p50, p99 = statistics.median(delays), statistics.quantiles(delays, n=100)[98]
+    print(f"| {name} | {p50:.0f} | {p99:.0f} | {busy} | {idle} |", flush=True)
+    path, engine = ("at-least-once", "Flink") if name == "flink" else (name, "Weir")
+    samples.record(path, engine, p50_ms=p50, p99_ms=p99, core_percent=busy.worker_percent + busy.node_percent)
 
 
 def main():
@@ -182,6 +199,7 @@ def main():
     parser.add_argument("--seconds", type=int, default=20)
     parser.add_argument("--warm-up", type=int, default=70, help="seconds whose events do not count; a new JVM is slow")
     parser.add_argument("--settle", type=int, default=12, help="seconds between the last event and the measurement without input")
+    parser.add_argument("--without-idle", action="store_true", help="skip the measurements without input")
     options = parser.parse_args()
     os.environ["WEIR"] = options.weir = options.weir or built_weir()
     sys.path.append(str(ROOT / "tests/sql"))

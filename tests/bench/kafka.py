@@ -9,6 +9,10 @@ Both read the same topics of one broker, in turns, and take a checkpoint every s
 first. A round reads a large and a small topic: the difference is free of start-up. Flink stays in one process, which two runs warm up.
 
 With --against, another build of Weir takes the place of Flink, to show whether a change has made the window or the copy job slower.
+
+`--producer batch.size=16384` writes the input in small, uncompressed batches instead of those of Weir's sink. Both engines read only
+committed messages and verify checksums. Flink reads and writes Jackson tokens without data binding, and its producer has batches of 1 MB
+and linger.ms=5. Weir's copy also requests a checkpoint whenever half of its sink's buffer_bytes is in use.
 """
 import argparse
 import hashlib
@@ -26,9 +30,10 @@ import time
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from peers import JAR, JAVA, ROOT, Failure, build_flink, call
+import samples
+from peers import BUILD, JAR, JAVA, ROOT, Failure, build_flink, build_programs, call
 
-JOB = ROOT / "build/bin/auction_bids"
+JOB = BUILD / "bin/auction_bids"
 CORES = sorted(os.sched_getaffinity(0))
 PARTITIONS = 4
 JOBS = ["window", "copy", "latency"]
@@ -189,6 +194,8 @@ def report(job, rounds, bids):
         medians = {}
         for name, runs in rounds.items():
             costs = [(large[figure] - small[figure]) / bids * 1e9 for large, small in runs]
+            for cost in costs:
+                samples.record(f"api/{job}", name, **{"ns" if figure == "cpu_seconds" else "elapsed_ns": cost})
             medians[name] = statistics.median(costs)
             print(f"{job}: {title} per bid, {name}: {medians[name]:.0f} ns ({min(costs):.0f} to {max(costs):.0f})")
         print(f"{job}: {title}, Flink to Weir: {medians['Flink'] / medians['Weir']:.1f}", flush=True)
@@ -257,7 +264,7 @@ def main():
     parser.add_argument("--seconds", type=int, default=10, help="for latency: that count")
     parser.add_argument("--intervals", type=int, nargs="+", default=[1000, 100], metavar="MS", help="for latency: between checkpoints")
     options = parser.parse_args()
-    call([ROOT / "deploy/build", "auction_bids"])
+    build_programs("auction_bids")
     if not options.against:
         build_flink()
     throughput_jobs = [job for job in ("window", "copy") if job in options.jobs]

@@ -10,6 +10,8 @@ and planning. Flink stays in one process, which two runs warm up.
 
 On a shared machine, rounds differ by more than two builds do. With --together, both builds run at the same time, so that the machine's
 speed affects them equally. Each has half a core and half as frequent checkpoints, and only their ratio is meaningful.
+
+Flink has object reuse, producer batches of 1 MB, JDBC batches of 10,000 rows, and no upsert materializer.
 """
 
 import argparse
@@ -31,6 +33,7 @@ from statistics import median
 
 import kafka
 import peers
+import samples
 import sql_peers
 from peers import ROOT, Failure, call
 
@@ -210,6 +213,7 @@ def measure(name, pipeline, engines, work, options):
             seconds = [list(pool.map(run, order, itertools.repeat(size))) for size in (large, small)]
         for engine, of_large, of_small in zip(order, *seconds, strict=True):
             costs[engine].append((of_large - of_small) / (large - small) * 1e9)
+            samples.record(f"sql/{name}", engine, ns=costs[engine][-1])
             print(f"  {name} on {engine}, round {number}: {costs[engine][-1]:.0f} ns a message", flush=True)
     written = {engine: pipeline.written(targets[engine, large]) for engine in engines}
     if set(written.values()) != {(wanted[0], wanted[1] or written["Weir"][1])}:

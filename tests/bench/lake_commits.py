@@ -7,6 +7,10 @@ loop that only moves as many bytes as the metadata file has: to a file for a Had
 
 The REST server's own cost grows with the snapshots. The history of its default tables is therefore written through a Hadoop catalog, and
 then registered. A default table needs about 1 GB, and its commits write 30 GB, so set TMPDIR=/dev/shm to spare the disk.
+
+The figures exclude the REST server's work. Bytes and calls come from strace over 100 commits, which can miss rare work, such as a log
+checkpoint of a Delta table. CPU time is averaged over a tenth of the history, or at least 100 commits. A log checkpoint lists all live
+files, so its share of a commit grows again beyond 20,000 files unless the table is compacted.
 """
 
 import argparse

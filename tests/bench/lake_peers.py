@@ -65,7 +65,7 @@ def measure(engines, case, work, expected, options):
         if expected and (found := stored_rows(engines["Weir"], work)) != expected:
             different = sorted({*found} ^ {*expected})[:3]
             raise Failure(f"{case}: {name} wrote {len(found)} rows for {len(expected)}; missing or wrong: {different}")
-    return compare(engines, options.rounds, seconds_per_row) + (f"; {len(expected)} equal rows" if expected else "")
+    return compare(case, engines, options.rounds, seconds_per_row) + (f"; {len(expected)} equal rows" if expected else "")
 
 
 def main():

@@ -2,6 +2,9 @@
 """The processor time that a learner takes to predict a row and learn it, beside River's: learning.py [WEIR].
 
 Weir's figure is a whole script, which reads CSV, less the same script on twenty rows. River gets its rows ready-made.
+
+Each learner has its default options, and the distribution of the rows changes halfway through. River's regressions and k-means run in a
+pipeline after its scaler.
 """
 
 import resource

@@ -1,4 +1,12 @@
 // bench [--scale small|full] [--filter REGEX] [--benchmark_out FILE --benchmark_out_format json] [--benchmark_...]
+//
+// `deploy/test --bench` runs all cases at the small scale. Each runs a pipeline and a well-written single-threaded loop over the same
+// records in memory, on one core, and the program fails if their checksums differ. It asserts nothing about times. Rates are records per
+// second of CPU time, as medians of five rounds after a warm-up. Only `second_core` has two worker threads, and includes the cost of
+// passing batches between cores.
+//
+// The loop `in_place` reads records without copying them, and `copying` copies each first, as any program must that reads external input.
+// `open_map` is a presized table with linear probing. The sliding window of one hour is compared with the engine's tumbling window.
 #include <iostream>
 #include <optional>
 #include <string>

@@ -2,6 +2,9 @@
 """The processor time of a row in ML_PREDICT, beside the library's own call from Python: models.py [WEIR].
 
 Weir's figure is a script's time with the model less that without it, and less the time to load the model.
+
+It includes the noise of reading the input, which is as large as the cost of the linear model. Weir also transposes columns into the rows of
+a tensor, whereas the call from Python receives a prepared tensor.
 """
 
 import os

@@ -7,6 +7,8 @@ the last core, and the server has the first. A round reads a large and a small i
 startup and planning. Flink stays in one process, which two runs warm up for each case.
 
 A log has no end, so its last row makes the query fail. Flink CDC 3.5 cannot read MySQL 8.4.
+
+It needs a JDK, Maven and micromamba.
 """
 
 import argparse
@@ -104,7 +106,7 @@ class Input:
     """A table and its part of the log. Of the inserted rows, a half is updated and a tenth is deleted."""
 
     def __init__(self, server, kind, inserts):
-        self.server, self.name, self.columns = server, f"{kind}_{inserts}", TABLES[kind][0]
+        self.server, self.kind, self.name, self.columns = server, kind, f"{kind}_{inserts}", TABLES[kind][0]
         server.run(f"CREATE TABLE {self.name} ({self.declared(0)}, PRIMARY KEY (id)) CHARSET utf8mb4; FLUSH BINARY LOGS")
         self.file, self.offset = server.run("SHOW MASTER STATUS").split()[:2]
         values = ", ".join(value for _, _, value in self.columns)
@@ -174,7 +176,7 @@ def measure(large, small, phase, engines, work, rounds):
 
     for _ in range(2 if "Flink" in engines else 0):
         engines["Flink"].seconds(large.script(work, phase))
-    return compare(engines, rounds, seconds_per_unit)
+    return compare(f"{large.kind}/{phase}", engines, rounds, seconds_per_unit)
 
 
 def main():

@@ -4,6 +4,8 @@
 Two cores of a virtual machine may share more than they seem to. So two copies of the job also run at once, each on a core of its own: no
 engine can gain more than these do. And the job reads two files, one in each task: that is what the exchange by key leaves of two cores
 when no thread parses for another.
+
+The speedup grows with the share of time that is spent parsing. Plain lines are read by one thread, because a second one gains nothing.
 """
 
 import argparse

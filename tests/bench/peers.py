@@ -5,6 +5,12 @@ All engines first write their rows for the same events, which must be equal. The
 on a small number of events: the difference is free of start-up. Weir and Flink take a checkpoint every second; timely and Renoir take
 none. A peer stays in one process for all runs of a query, and two runs warm up Flink's. A run's figures are kept in
 build/peers/runs.jsonl at once.
+
+Flink needs a JDK 17 or later and Maven, and timely and Renoir need cargo. From memory, Weir's events are in huge pages, where mimalloc also
+puts those of the Rust engines. q7 keeps the highest bids of each window; q7-join joins all bids with the highest prices, as the public
+benchmark's SQL does. A busy machine slows the other engines more than Weir, which raises the ratios. To profile a query:
+
+    perf record build/bin/nexmark --query q0 --format none --parallelism 1 (--input FILE | --events 3000000 --in-memory)
 """
 import argparse
 import json
@@ -18,10 +24,12 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 
 import peers_report
+import samples
 
 ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/peers"
-NEXMARK = ROOT / "build/bin/nexmark"
+BUILD = Path(os.environ.get("WEIR_BENCH_BUILD", ROOT / "build"))  # another build is used as it is
+NEXMARK = BUILD / "bin/nexmark"
 JAR = WORK / "flink/nexmark.jar"
 JAVA = "java -Xms4g -Xmx4g -XX:+UseParallelGC -jar"
 RUST = WORK / "rust/release/nexmark-rust"
@@ -41,6 +49,11 @@ def call(command, **options):
     if done.returncode != 0:
         raise Failure(f"{shlex.join(map(str, command))} failed:\n{done.stdout}{done.stderr}")
     return done.stdout
+
+
+def build_programs(*targets):
+    if "WEIR_BENCH_BUILD" not in os.environ:
+        call([ROOT / "deploy/build", *targets])
 
 
 def into_page_cache(*files):
@@ -104,7 +117,7 @@ class Weir:
 
     @staticmethod
     def build():
-        call([ROOT / "deploy/build", "nexmark", "plain_nexmark"])
+        build_programs("nexmark", "plain_nexmark")
 
     def __init__(self, query, source, parallelism, output=None):
         self.source, self.parallelism, self.checkpoints = source, parallelism, not output
@@ -277,7 +290,6 @@ def options_of(arguments):
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--sizes", type=lambda text: sorted(map(int, text.split(","))), help="the small and the large number of events")
     parser.add_argument("--add", action="store_true", help="keep the runs of earlier calls, and add to them")
-    parser.add_argument("--publish", action="store_true", help="write table and chart to tests/bench")
     return parser.parse_args(arguments)
 
 
@@ -318,16 +330,16 @@ def main():
                         with open(runs, "a") as file:
                             print(json.dumps(run), file=file)
                         print("  " + peers_report.line(run), flush=True)
+                        case = f"{source}/{query}" + ("" if parallelism == 1 else f"/{parallelism}")
+                        samples.record(case, run["engine"], ns=peers_report.nanoseconds(run))
             except Failure as failure:  # what the others give is not lost
                 print(f"{query} from {source}: {failure}", flush=True)
                 failures += 1
     if not runs.exists():
         raise Failure("nothing was measured")
     peers_report.write(runs, WORK, measured_with(all_engines))
-    if options.publish and failures == 0:
-        peers_report.publish(WORK, ROOT / "tests/bench")
     if failures > 0:
-        raise Failure(f"{failures} of the above failed" + ("; nothing was published" if options.publish else ""))
+        raise Failure(f"{failures} of the above failed")
 
 
 if __name__ == "__main__":

@@ -170,13 +170,3 @@ def write(runs, directory, measured_with):
     (directory / "peers.md").write_text(f"{measured_with}\n\n{tables}")
     (directory / "peers.svg").write_text(chart(results))
     print(f"\n{tables}\nalso in {directory}: peers.md, peers.svg, runs.jsonl")
-
-
-def publish(directory, to):
-    """Puts chart and tables into the README, between its marks."""
-    (to / "peers.svg").write_text((directory / "peers.svg").read_text())
-    readme = to / "README.md"
-    begin, end = "<!-- peers -->\n", "<!-- /peers -->\n"
-    before, _, rest = readme.read_text().partition(begin)
-    picture = "![Processor time of an event, Weir beside its peers](peers.svg)\n\n"
-    readme.write_text(before + begin + picture + (directory / "peers.md").read_text() + end + rest.partition(end)[2])

@@ -6,6 +6,9 @@ usage: PYFLINK=path/to/python pyflink_programs.py [ROUNDS [ROWS [PATTERN]]]
 Run it by a Python that has the package weir. PYFLINK names a Python that has apache-flink. PATTERN selects programs, such as 'window'.
 Each round also runs a program on a few rows. Subtracting that gives the cost of a row without the start, but with the JVM's compilers.
 All engines must write the same rows.
+
+PyFlink has its default settings; larger bundles make its process mode cheaper. Short runs favor Weir, because the JVM is still compiling.
+The programs do little work of their own, which would cost the same in both systems.
 """
 
 import contextlib

@@ -7,6 +7,9 @@ PATTERN is a regular expression that selects jobs, such as 'forest|River'. Those
 
 With bytewax installed, the keyed function runs there too; and in PyFlink, if PYFLINK names a Python that has apache-flink. Each job also
 runs on a hundredth of its rows, and the difference gives the cost of a row without that of the start.
+
+PyFlink runs its DataStream API in process mode, with bundles of 100,000 records and all keys in its state cache. Both River jobs take a
+checkpoint every two seconds. Weir's checkpoints keep a model's attributes inline on Python 3.11, an advantage that a restored model lacks.
 """
 
 import contextlib

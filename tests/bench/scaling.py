@@ -1,5 +1,10 @@
 #!/usr/bin/env python3
-"""How the cost of SQL jobs grows: with the parallelism of two shuffles, and with the number of rows, joins and groups in state."""
+"""How the cost of SQL jobs grows: with the parallelism of two shuffles, and with the number of rows, joins and groups in state.
+
+Run by deploy/test --bench scaling. All nodes share this machine's cores, so the figures say nothing about contention among many cores. The
+times of the queries include the start of the process, and their results are checked. With AVG in OVER, each mini-batch of up to 65,536 rows
+changes the average in every row, so the output of a much larger partition grows faster than its input.
+"""
 
 import argparse
 import contextlib
@@ -8,8 +13,10 @@ import signal
 import statistics
 import subprocess
 import tempfile
+from functools import partial
 from pathlib import Path
 
+import samples
 from peers import WORK, Failure
 from sql_peers import MINI_BATCH, Flink, usage_of
 from view_reads import ROOT, call, free_address, processor_seconds, start, wait_until
@@ -58,6 +65,7 @@ SMALL_GROUPS = {
     "SESSION": f"COUNT(DISTINCT n + 1) AS a FROM SESSION(TABLE e PARTITION BY n, DESCRIPTOR(ts), INTERVAL '1' HOUR) {WINDOW_GROUPS}",
 }
 FLINK_SECONDS = 60
+FLINK_PARALLELISM = 128  # at 512, Flink needs over 2 GB of network buffers
 
 
 def spread(values):
@@ -162,14 +170,6 @@ def record_microseconds(options, count, parallelism):
     return (seconds[1] - seconds[0]) / options.records * 1e6
 
 
-def measure_parallelism(options):
-    print("| Nodes | Parallelism | µs per record | Ratio to the first |\n|---|---|---|---|")
-    for count in options.nodes:
-        runs = [[record_microseconds(options, count, tasks) for tasks in options.parallelism] for _ in range(options.rounds)]
-        for i, tasks in enumerate(options.parallelism):
-            print(f"| {count} | {tasks} | {spread([run[i] for run in runs])} | {spread([run[i] / run[0] for run in runs])} |", flush=True)
-
-
 def flink_microseconds(options, flink, parallelism):
     """Flink gets mini-batches, and up to 2 GB of network buffers."""
     settings = {f"table.exec.mini-batch.{key}": value for key, value in MINI_BATCH.items()} | {"parallelism.default": parallelism}
@@ -185,21 +185,28 @@ def flink_microseconds(options, flink, parallelism):
     return (seconds[1] - seconds[0]) / options.records * 1e6
 
 
-def measure_flink(options):
-    print("| Parallelism | Flink in one process, µs per record |\n|---|---|")
-    flink = Flink(options.weir)
-    try:
-        for tasks in 2, 8, 8:  # warms up the JVM
-            flink_microseconds(options, flink, tasks)
+def measure_parallelism(options):
+    """Weir's clusters and Flink take turns."""
+    with contextlib.ExitStack() as stack:
+        engines = {f"Weir, {count} node{'s' * (count > 1)}": partial(record_microseconds, options, count) for count in options.nodes}
+        if not options.without_flink:
+            flink = Flink(options.weir)
+            stack.callback(flink.stop)
+            engines["Flink"] = partial(flink_microseconds, options, flink)
+            for tasks in 2, 8, 8:  # warms up the JVM
+                engines["Flink"](tasks)
+        print("| Parallelism | Engine | µs per record |\n|---|---|---|")
         for tasks in options.parallelism:
-            print(f"| {tasks} | {spread([flink_microseconds(options, flink, tasks) for _ in range(options.rounds)])} |", flush=True)
-    except Failure as failure:
-        print(f"| next | {' '.join(str(failure).split())} |")
-    finally:
-        flink.stop()
+            costs = {name: [] for name in engines if name != "Flink" or tasks <= FLINK_PARALLELISM}
+            for number in range(options.rounds):
+                for name in reversed(costs) if number % 2 else costs:
+                    costs[name].append(engines[name](tasks))
+                    samples.record(str(tasks), name, ns=costs[name][-1] * 1000)
+            for name, rounds in costs.items():
+                print(f"| {tasks} | {name} | {spread(rounds)} |", flush=True)
 
 
-PARTS = {"parallelism": measure_parallelism, "flink": measure_flink, "rows": measure_rows, "joins": measure_joins, "groups": measure_groups}
+PARTS = {"parallelism": measure_parallelism, "rows": measure_rows, "joins": measure_joins, "groups": measure_groups}
 
 
 def main():
@@ -212,6 +219,7 @@ def main():
     parser.add_argument("--records", type=int, default=5_000_000, help="of the shuffles")
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 3])
     parser.add_argument("--parallelism", type=int, nargs="+", default=[8, 32, 128, 512])
+    parser.add_argument("--without-flink", action="store_true")
     options = parser.parse_args()
     options.weir = options.weir or built_weir()
     WORK.mkdir(parents=True, exist_ok=True)

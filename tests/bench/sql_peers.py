@@ -13,11 +13,17 @@ round    All run in turns, each on a small and on a large number of events: the 
 
 Four C++ queries carry fewer columns than the scripts. For these, narrow-sql has scripts with the same columns, which are measured too.
 All queries have their first round before any has its second. Figures are kept in build/peers/sql-runs.jsonl at once.
+
+`--engines C++ --unchecked` compares SQL with C++ alone. The C++ versions of q9, q19, q20 and q23 keep fewer columns. Those of q4, q9 and
+q20 also assume unique auction IDs and discard a bid once it has matched, whereas the scripts keep and checkpoint every bid, as Flink does.
+dbsp_peer.py describes the comparison with DBSP.
 """
 
 import argparse
+import contextlib
 import json
 import math
+import os
 import re
 import shutil
 import subprocess
@@ -29,6 +35,7 @@ from statistics import median
 
 import dbsp_peer
 import peers
+import samples
 from peers import ROOT, WORK, Failure, call
 from peers_report import geometric_mean, markdown, more_events, nanoseconds
 from sql_references import REFERENCES
@@ -57,6 +64,7 @@ SMALL_EVENTS = 200_000
 LARGE_EVENTS = [500_000, 1_000_000, 2_000_000, 3_000_000, 4_000_000]  # few, since each is two files; the last has 1.3 GB
 FLINK_STATE_MB = 1500  # with more of its heap of 4 GB in use, collections would count against Flink
 FLINK_START_SECONDS = 2  # of planning and starting a job
+JAVA = peers.JAVA.replace("java", "java -XX:-UseDynamicNumberOfCompilerThreads", 1)  # the time of a thread that ends would be lost
 # Linux counts the memory of the process that starts a program as the program's. So a small process starts it.
 STARTER = """import os, sys
 _, status, usage = os.wait4(os.posix_spawn(sys.argv[1], sys.argv[1:], os.environ), 0)
@@ -120,7 +128,7 @@ class Flink:
 
     def start(self):
         self.process = subprocess.Popen(
-            [*peers.JAVA.split(), JAR, "-", "--set", "pipeline.object-reuse=true"],
+            [*JAVA.split(), JAR, "-", "--set", "pipeline.object-reuse=true"],
             text=True,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -138,6 +146,14 @@ class Flink:
         if not (done := re.search(r": ok (.*)", said)):
             raise Failure(f"Flink failed: {said or 'it has ended'}")
         return {name: float(value) for name, value in re.findall(r"(\w+)=(\S+)", done[1])}
+
+    def compiling_seconds(self):
+        ticks = 0
+        for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
+            with contextlib.suppress(OSError):  # the thread has ended
+                name, _, fields = (thread / "stat").read_text().rpartition(")")
+                ticks += sum(map(int, fields.split()[11:13])) if "CompilerThre" in name else 0
+        return ticks / os.sysconf("SC_CLK_TCK")
 
     def stop(self):
         self.process.kill()
@@ -211,8 +227,9 @@ def run_once(engine, query, events, options, flink):
     script = script_of((NARROW_SCRIPTS if engine == NARROW else SCRIPTS) / f"{query}.sql", events_file(options.weir, events), settings)
     if engine not in FLINK:
         return usage_of([options.weir, "sql", script, "--parallelism", "1", "--quiet"])[0]
+    before = flink.compiling_seconds()
     said = flink.run(script)
-    return {"cpu_seconds": said["cpu_s"], "seconds": said["wall_s"]}
+    return {"cpu_seconds": said["cpu_s"], "seconds": said["wall_s"], "compiling_seconds": flink.compiling_seconds() - before}
 
 
 def trial_of(query, options, flink):
@@ -312,6 +329,21 @@ def dbsp_table_of(runs):
     return markdown(["From JSON lines", "Weir SQL, ns", "dbsp, ns", "of which reading, ns", "dbsp to Weir", "Weir, MB", "dbsp, MB"], rows)
 
 
+def record_samples(runs):
+    """Of Flink's two configurations, only the better one for each query counts."""
+    for run in runs:
+        query, engine = run["query"], run.get("engine")
+        if "trial" in run:
+            for name, megabytes in run["memory_mb"].items():
+                samples.record(query, name, memory_mb=megabytes)
+        elif engine not in FLINK:
+            samples.record(query, engine, ns=nanoseconds(run), ns_without_jit=nanoseconds(run))
+        elif engine == best_flink(runs, query):
+            compiling = run["large"].get("compiling_seconds", 0) - run["small"].get("compiling_seconds", 0)
+            without_jit = nanoseconds(run) - compiling / more_events(run) * 1e9
+            samples.record(query, "Flink", ns=nanoseconds(run), ns_without_jit=without_jit, run_s=run["large"]["seconds"])
+
+
 def peers_in(text):
     names = text.split(",")
     if not set(names) <= {"Weir", *PEERS}:
@@ -388,6 +420,7 @@ def main():
                 print("\n" + dbsp_table_of(runs))
             if flink:
                 flink.stop()
+    record_samples(runs)
     if failed:
         raise Failure(f"these failed: {', '.join(failed)}")
 

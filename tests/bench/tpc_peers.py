@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 
+import samples
 from peers import ROOT, Failure, into_page_cache
 from peers_report import geometric_mean, markdown
 from tpc import suites
@@ -92,12 +93,15 @@ def check(rows, expected):
         rest.remove(match)
 
 
-def measure(suite, query, options):
+def measure(suite, number, options):
     """Returns the ratio of the median times, and the cells of the query's line."""
+    query = suite.queries[number]
     into_page_cache(*(suite.folder / f"{name}.parquet" for name in suite.tables_of(query)))
     turns = [(run_weir(suite, query, options), run_duckdb(suite, query)) for _ in range(options.rounds)]
     for weir, duckdb in turns:
         check(weir.rows, duckdb.rows)
+        samples.record(f"{options.suite}/{number}", "Weir", seconds=weir.seconds, memory_mb=weir.megabytes)
+        samples.record(f"{options.suite}/{number}", "DuckDB", seconds=duckdb.seconds)
     times = [[outcome.seconds for outcome in engine] for engine in zip(*turns, strict=True)]
     ratio = median(times[0]) / median(times[1])
     cells = [f"{median(seconds):.2f} ({min(seconds):.2f} to {max(seconds):.2f})" for seconds in times]
@@ -127,7 +131,7 @@ def main():
         options.work = Path(work)
         for number in numbers:
             try:
-                ratio, cells = measure(suite, suite.queries[number], options)
+                ratio, cells = measure(suite, number, options)
                 ratios.append(ratio)
             except Failure as failure:
                 cells = [str(failure), "", "", ""]

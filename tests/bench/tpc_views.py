@@ -19,6 +19,7 @@ from collections import Counter, defaultdict
 from statistics import median
 
 import dbsp_peer
+import samples
 from peers import WORK, Failure, into_page_cache
 from peers_report import geometric_mean, markdown
 from scaling import built_weir, spread
@@ -93,6 +94,9 @@ def measure(suite, number, options, flink):
             check_written("Flink", expected)
         if options.dbsp and number in dbsp_peer.TPCH_QUERIES:
             times["DBSP"].append(dbsp_seconds(suite, number, expected))
+    for engine, rounds in times.items():
+        for seconds in rounds:
+            samples.record(str(number), engine, seconds=seconds)
     return times
 
 

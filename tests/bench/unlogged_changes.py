@@ -2,6 +2,8 @@
 """Compares a SUM over mysql-cdc on Weir and on Flink CDC after changes that the log does not list, and measures the cost of following them.
 
 The server and Flink are those of mysql_peers.py. The row with the ID 0 ends a job by making its query fail.
+
+Both engines have their default settings. The costs include Weir's startup.
 """
 
 import argparse
@@ -84,7 +86,7 @@ def main():
         work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         weir, server = Weir(options.weir), Server(stack, work)
         policies = {policy: policy for policy in ("warn", "follow")}
-        cost = compare(policies, options.rounds, lambda policy: seconds_per_change(policy, weir, server, work, options.rows))
+        cost = compare("sum", policies, options.rounds, lambda policy: seconds_per_change(policy, weir, server, work, options.rows))
         print(f"per change: {cost}", flush=True)
         flink = Flink(stack, "cdc")
         for name, change in CHANGES.items():

@@ -2,6 +2,8 @@
 """Reads of a materialized view against reads of a PostgreSQL table with the same rows, in processor time of all server processes.
 
 pgbench sends the queries over one TCP connection. PostgreSQL has B-tree indexes on id and on name. Both servers must give the same answers.
+
+A query with an aggregate other than COUNT is planned at each execution and computed outside the tasks, so selective ones favor PostgreSQL.
 """
 
 import argparse

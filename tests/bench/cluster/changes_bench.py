@@ -6,6 +6,10 @@
 Three nodes on loopback run a job of tests/jobs whose records come by the clock. A result's latency counts from when its record was due,
 so whatever stands still shows in it. Prints the pause of each change, as `weir changes` has it, and the latency around it; draws the
 latency over time, with the changes marked. The windows of hot_items are compared with what they must be.
+
+Build the targets weir and hot_items_bundle first, or large_state_bundle. For state on disk:
+
+   tests/bench/cluster/changes_bench.py --job large_state --rate 5000 --state-memory 128MiB --bytes 1000
 """
 import argparse
 import bisect
@@ -17,7 +21,7 @@ import threading
 import time
 from pathlib import Path
 
-from cluster_bench import Cluster, Progress, await_true
+from cluster_bench import Cluster, Progress, await_true, samples
 
 EVERY = 97   # of so many records one is a result
 AROUND = 10  # seconds after a change begins in which its latencies count, unless it takes longer
@@ -201,7 +205,9 @@ def main():
     print(f"{options.megabytes} MB of state, {options.rate} records a second; before, p99 {figures['calm_p99_ms']:.0f} ms; "
           f"{figures['windows']} windows are right\n")
     print("| Change | took | the job stood still | latency meanwhile, p99 | the greatest |\n|---|---|---|---|---|")
+    samples.record("no change", "Weir", p99_ms=figures["calm_p99_ms"])
     for row in figures["changes"]:
+        samples.record(row["change"], "Weir", **{name: value for name, value in row.items() if name != "change" and value is not None})
         print(f"| {row['change']} | {row['took_s']:.2f} s | {row['pause_ms']} ms | {row['p99_ms']:.0f} ms | {row['greatest_ms'] or float('nan'):.0f} ms |")
     if options.json:
         options.json.write_text(json.dumps(figures, indent=2) + "\n")

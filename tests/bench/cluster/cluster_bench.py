@@ -5,8 +5,14 @@
 
 Every figure is a median of rounds, with the least and the greatest beside it. Daemons listen on loopback and free ports, and are
 ended by their process ids.
+
+Build the targets weir, large_state_bundle, remote_records, remote_records_bundle and basp_raw first. During recovery, records keep falling
+due at a fixed rate, as they would in a log. Throughput compares a link between two workers with CAF, its transport, by the bytes on the
+loopback interface. The link encodes, sends and decodes records, whereas CAF only copies bytes. Rounds differ widely if the four processes
+share few cores.
 """
 import argparse
+import contextlib
 import json
 import os
 import signal
@@ -18,6 +24,9 @@ import tempfile
 import threading
 import time
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import samples  # noqa: E402
 
 PATIENCE = 60  # seconds until something counts as hung
 TICKS = os.sysconf("SC_CLK_TCK")
@@ -161,7 +170,7 @@ class Progress:
             threading.Thread(target=self._read, args=(connection,), daemon=True).start()
 
     def _read(self, connection):
-        with connection.makefile("rb") as lines:
+        with connection.makefile("rb") as lines, contextlib.suppress(ConnectionResetError):  # a worker was killed
             for line in lines:
                 number = json.loads(line)["number"]
                 with self.lock:
@@ -206,7 +215,7 @@ def recovery(build, rounds):
             leader = cluster.leader()
             return busy([node for node in range(3) if node != leader])
 
-        def measure(choose, kill):
+        def measure(case, choose, kill):
             seconds = []
             for _ in range(rounds):
                 before = cluster.job(job)["newest_checkpoint"]["id"]
@@ -220,6 +229,7 @@ def recovery(build, rounds):
                 now = await_true("another attempt", lambda: ahead(cluster.job(job)), pause=0.005)
                 attempts.append(now["attempt"])
                 seconds.append(progress.seconds_until_new(since))
+                samples.record(case, "Weir", seconds=seconds[-1], state_mb=first["bytes"] / 1e6)
                 print(f"  {seconds[-1]:.3f} s", file=sys.stderr)
                 for node in range(3):
                     cluster.start(node)
@@ -227,9 +237,9 @@ def recovery(build, rounds):
             return spread(seconds or [float("nan")])
 
         attempts = [cluster.job(job)["attempt"]]
-        figures["kill -9 of a worker to a new result (s)"] = measure(follower, lambda node: os.kill(cluster.workers(node)[0], signal.SIGKILL))
-        figures["kill -9 of a node to a new result (s)"] = measure(follower, cluster.kill)
-        figures["kill -9 of the leader to a new result (s)"] = measure(lambda: busy([cluster.leader()]), cluster.kill)
+        figures["kill -9 of a worker to a new result (s)"] = measure("worker", follower, lambda node: os.kill(cluster.workers(node)[0], signal.SIGKILL))
+        figures["kill -9 of a node to a new result (s)"] = measure("node", follower, cluster.kill)
+        figures["kill -9 of the leader to a new result (s)"] = measure("leader", lambda: busy([cluster.leader()]), cluster.kill)
     return figures
 
 

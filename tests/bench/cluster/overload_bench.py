@@ -5,6 +5,9 @@
 
 Three nodes on loopback run overloaded.cpp, whose slow step sleeps 10 ms for each record. Every key's rows are checked for their order and
 for gaps. Prints the greatest figures of all rounds.
+
+Build the targets weir and overloaded_bundle first. The job gets 2,000 records a second and goes from 2 tasks to 4 and at once to 6. Its
+slow step follows a keyed exchange, or is chained to the operator before it.
 """
 
 import argparse

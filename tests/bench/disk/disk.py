@@ -4,10 +4,15 @@
 Each account has a count and a history that does not compress. A run makes all accounts, and then updates them in phases of equal length:
 uniform keys, Zipf keys (0.99) twice, uniform keys again, and from there on a hundredth of the keys. Weir is then killed and resumed, and
 its rows are compared with plain code. One task, a checkpoint every ten seconds.
+
+With the defaults, the state has 20 GB and needs 70 GB of disk, and the page cache is not limited. --leave-mib or --cgroup limits it. With
+about as many uniform updates as keys, a run includes a compaction of the whole store. Flink's results are not checked.
 """
 
 import argparse
+import contextlib
 import os
+import re
 import resource
 import shutil
 import statistics
@@ -17,9 +22,16 @@ import time
 from collections import Counter
 from pathlib import Path
 
+import balloon
+
 HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent))
+import samples  # noqa: E402
+import sql_peers  # noqa: E402
+
 PHASES = {"uniform": [1, 4], "Zipf": [3], "a hundredth of the keys": [6, 7]}  # those that count: others fill the caches
 MEASURED_PHASES = 7
+FETCHED_FLINK = sql_peers.JAR.with_name("lib")
 MASK = (1 << 64) - 1
 
 
@@ -57,11 +69,13 @@ def start(command, line, data_bytes=resource.RLIM_INFINITY):
 
 
 def marks_of(process, last):
-    """{record: (clock, processor time)} until that record."""
-    marks = {}
+    """{record: (clock, processor time, bytes read from the device)} until that record."""
+    marks, read_bytes = {}, 0
     for words in map(str.split, process.stdout):
         if words[:1] == ["mark"]:
-            marks[int(words[1])] = float(words[2]), float(words[3])
+            with contextlib.suppress(OSError):  # the process may end after its last mark
+                read_bytes = int(re.search(r"\bread_bytes: (\d+)", Path(f"/proc/{process.pid}/io").read_text())[1])
+            marks[int(words[1])] = float(words[2]), float(words[3]), read_bytes
             if int(words[1]) >= last:
                 return marks
     sys.exit(f"the job ended with status {process.wait()}")
@@ -69,14 +83,19 @@ def marks_of(process, last):
 
 def report(name, marks, line):
     print(f"{name}: made in {marks[line.keys][1]:.0f} s of processor time")
+    samples.record("creating the accounts", name, ns=marks[line.keys][1] / line.keys * 1e9)
     step = line.updates // 10
     for title, phases in PHASES.items():
         firsts = [line.keys + (phase - 1) * line.updates + tenth * step for phase in phases for tenth in range(10)]
-        clock, processor = ([marks[first + step][i] - marks[first][i] for first in firsts] for i in (0, 1))
+        clock, processor, read = ([marks[first + step][i] - marks[first][i] for first in firsts] for i in range(3))
+        updates = step * len(firsts)
+        samples.record(title, name, ns=sum(processor) / updates * 1e9, elapsed_ns=sum(clock) / updates * 1e9)
+        samples.record(title, name, read_kb=sum(read) / updates / 1000)
         rates = statistics.quantiles([step / max(seconds, 1e-3) for seconds in processor], n=4)
         print(
             f"  {title}: {step * len(firsts) / sum(processor):,.0f} updates a second of processor time (quartiles of tenths "
-            f"{rates[0]:,.0f} to {rates[2]:,.0f}), {step * len(firsts) / sum(clock):,.0f} by the clock",
+            f"{rates[0]:,.0f} to {rates[2]:,.0f}), {step * len(firsts) / sum(clock):,.0f} by the clock, "
+            f"{sum(read) / updates:,.0f} bytes an update from the device",
             flush=True,
         )
 
@@ -116,8 +135,10 @@ def run_weir(line, measured):
 
 
 def run_flink(line, measured):
+    if line.flink == FETCHED_FLINK:
+        sql_peers.build_flink_sql()
     jars = ":".join(map(str, line.flink.glob("*.jar")))
-    subprocess.run(["javac", "-cp", jars, "-d", line.directory, HERE / "Accounts.java"], check=True)
+    subprocess.run(["javac", "-proc:none", "-cp", jars, "-d", line.directory, HERE / "Accounts.java"], check=True)
     java = ["java", "--add-opens=java.base/java.util=ALL-UNNAMED", "-XX:+UseParallelGC", "-Xmx384m", "-cp", f"{line.directory}:{jars}"]
     process = start([*java, "Accounts", line.keys, line.updates, measured + 1, line.bytes, line.directory, line.state_mib], line)
     report("Flink", marks_of(process, measured), line)
@@ -129,7 +150,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("directory", type=lambda path: Path(path).resolve(), help="a new one, with room for four times the state")
     parser.add_argument("--weir", default=HERE.parents[2] / "build/bin/accounts", metavar="PROGRAM")
-    parser.add_argument("--flink", type=Path, metavar="LIB", help="run Flink instead, from the lib folder of its distribution")
+    parser.add_argument(
+        "--flink", type=Path, nargs="?", const=FETCHED_FLINK, metavar="LIB", help="run Flink instead, from Maven or from this lib folder"
+    )
     parser.add_argument("--in-memory", action="store_true", help="run Weir without --state disk, and without a limit")
     parser.add_argument("--keys", type=int, default=20_000_000)
     parser.add_argument("--bytes", type=int, default=1000, help="of a history; a multiple of 8")
@@ -138,10 +161,14 @@ def main():
     parser.add_argument("--memory-mib", type=int, default=2048, help="that Weir's process may allocate")
     parser.add_argument("--state-mib", type=int, default=1280, help="Weir's --state-memory, and Flink's managed memory")
     parser.add_argument("--cgroup", type=Path, metavar="DIR", help="a control group to run in, whose limit bounds the page cache too")
+    parser.add_argument("--leave-mib", type=int, help="occupy all of the machine's memory but this much, which bounds the page cache")
     line = parser.parse_args()
     line.directory.mkdir()
     try:
-        (run_flink if line.flink else run_weir)(line, line.keys + MEASURED_PHASES * line.updates)
+        with balloon.leaving(line.leave_mib) if line.leave_mib else contextlib.nullcontext() as available_mib:
+            if available_mib:
+                samples.record("all", "Flink" if line.flink else "Weir", available_mib=available_mib, state_mb=line.keys * line.bytes / 1e6)
+            (run_flink if line.flink else run_weir)(line, line.keys + MEASURED_PHASES * line.updates)
     finally:
         shutil.rmtree(line.directory)
 

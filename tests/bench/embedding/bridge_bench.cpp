@@ -1,5 +1,12 @@
 // Nexmark queries in pure SQL, across the bridge and with a C++ function, in turns. Bids come from JSON lines or from the generator.
 // usage: bridge_bench DIRECTORY [ROUNDS]
+//
+// The generator is the worst case for the bridge: it produces rows, so the bids cross an extra time. An existing DIRECTORY/bids is used as
+// it is. FlinkBridge.java runs the same jobs on Flink from that directory, and prints the same checksums:
+//
+//   mvn --quiet --file tests/bench/flink-sql/pom.xml -Dbuild="$PWD/build/peers/flink-sql" package
+//   export CLASSPATH='build/peers/flink-sql/flink-sql.jar:build/peers/flink-sql/lib/*:build/peers/bridge'
+//   javac -proc:none -d build/peers/bridge tests/bench/embedding/FlinkBridge.java && java FlinkBridge DIRECTORY 7
 #include <cstdio>
 
 #include <weir/bridge/sql.hpp>

@@ -1,4 +1,7 @@
 // From push to callback through a keyed count, beside the same work in two plain CAF actors. usage: push_bench [ROUNDS]
+//
+// The CAF actors have no backpressure, replay or checkpoints. The producer yields its core between pushes. If it spins instead, it competes
+// with the job's threads for the cores, and the 99th percentile rises to milliseconds.
 #include <cstdio>
 #include <future>
 #include <thread>

@@ -1,5 +1,7 @@
 // What a leader spends on a large cluster: its real classes, in one thread, without a network. Each row has ten times the nodes, jobs or
 // tasks of the row before, so a cost that grows much more than tenfold grows faster than the work.
+//
+// `deploy/build growth && build/bin/growth` prints CPU times, as medians of five rounds.
 #include <algorithm>
 #include <cstdio>
 #include <ctime>

@@ -3,6 +3,8 @@
 
 Compares find_pattern with Flink CEP in turns: deploy/build pattern_speed makes the program. A record's cost is the processor time of a long
 run less that of a short one, which leaves out the start of the JVM and its warming up. Both must count the same matches.
+
+Both run at parallelism 1. Flink has heap state and object reuse, and otherwise its defaults.
 """
 
 import resource

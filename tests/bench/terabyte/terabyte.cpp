@@ -1,6 +1,9 @@
 // The leader's cost per checkpoint of a very large job on 100 nodes.
 //
 //   terabyte [GIGABYTES=1000 [upload]]
+//
+// The leader's classes, message codecs and part list writers are real. Nodes, tasks and the bucket are models that move no data, and Raft's
+// replication and the network are not included. With `upload`, the program needs 1.6 GB of memory.
 #include <cstdio>
 
 #include <dlfcn.h>
