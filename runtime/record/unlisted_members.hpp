@@ -146,11 +146,13 @@ inline constexpr std::size_t kMaxSearchedBytes = 1024;
 template <class Base, class T>
 concept PlainBaseOf = requires(Base* base) { static_cast<T*>(base); };
 
-/// False for aggregates, whose check is exact, for members of virtual or private bases, and for gaps that `alignas` may explain.
+/// False for aggregates, whose check is exact, for classes that cannot be a member, for members of virtual or private bases, and for gaps
+/// that `alignas` may explain.
 template <class T, class... F>
 concept CheckedByOffsets =
     !(std::is_aggregate_v<T> && ... && std::is_aggregate_v<typename F::owner>) && sizeof(T) <= kMaxSearchedBytes && !std::is_empty_v<T> &&
-    (PlainBaseOf<typename F::owner, T> && ...) && ((alignof(T) <= alignof(void*)) || ... || (alignof(T) == alignof(typename F::type)));
+    !std::is_abstract_v<T> && std::is_destructible_v<T> && (PlainBaseOf<typename F::owner, T> && ...) &&
+    ((alignof(T) <= alignof(void*)) || ... || (alignof(T) == alignof(typename F::type)));
 
 template <class T, class... F>
 constexpr bool omits_member(const F&... fields) {
