@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/encoding/utf8.hpp>
+
 namespace weir::elasticsearch {
 namespace {
 
@@ -18,9 +20,7 @@ std::string text_member(const nlohmann::json& object, const char* name) {
 std::string shortened_line(std::string text) {
   std::ranges::replace_if(text, [](unsigned char byte) { return byte < ' '; }, ' ');
   if (text.size() <= kLongestReason) return text;
-  std::size_t end = kLongestReason;
-  while (end > 0 && (text[end] & 0xc0) == 0x80) --end;
-  return text.substr(0, end) + "...";
+  return std::string(truncated_utf8(text, kLongestReason)) + "...";
 }
 
 Outcome outcome_in(const nlohmann::json& result, long status) {

@@ -16,8 +16,7 @@ constexpr std::size_t kMostPartitionBytes = 768;  // a key of S3 has up to 1024,
 std::string shortened(std::string name, std::size_t most) {
   if (name.size() <= most) return name;
   const std::string hash = "~" + std::to_string(hash_bytes(name));
-  std::size_t end = most - hash.size();
-  while ((name[end] & 0xc0) == 0x80) --end;
+  std::size_t end = truncated_utf8(name, most - hash.size()).size();
   if (const std::size_t escape = name.rfind('%', end - 1); escape != std::string::npos && escape + 3 > end) end = escape;
   name.resize(end);
   return name + hash;

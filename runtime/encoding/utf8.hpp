@@ -27,6 +27,13 @@ inline char* write_utf8(char* to, char32_t code) {
 }
 void append_utf8(std::string& out, char32_t code);
 
+/// Returns at most the first `most_bytes` bytes of a text, without splitting a character.
+constexpr std::string_view truncated_utf8(std::string_view text, std::size_t most_bytes) {
+  if (text.size() <= most_bytes) return text;
+  while (most_bytes > 0 && (text[most_bytes] & 0xc0) == 0x80) --most_bytes;
+  return text.substr(0, most_bytes);
+}
+
 /// The longest prefix of a text that can begin a character.
 struct Utf8Prefix {
   std::size_t size = 0;  // in bytes; 0 if no character begins with the first byte

@@ -9,6 +9,7 @@
 #include <weir/connectors/target_dialect.hpp>
 #include <weir/dataflow/operator_clock.hpp>
 #include <weir/encoding/text_scan.hpp>
+#include <weir/encoding/utf8.hpp>
 #include <weir/record/calendar.hpp>
 
 namespace weir::databases {
@@ -154,7 +155,7 @@ void TaskLetters::add(const SourceTable& table, const DatabaseChange& row, const
   const Timestamp now(EventTime{wall_time(context_).ms});
   const std::string json = storable_text(dead_letter_json(table.definition, row.after.view()));
   for (std::size_t bytes = std::min(json.size(), options_.most_row_bytes);; bytes /= 2) {
-    while (bytes > 0 && (json[bytes] & 0xc0) == 0x80) --bytes;  // not within a character
+    bytes = truncated_utf8(json, bytes).size();
     std::string packed;
     for (const std::string& text :
          {std::to_string(id), storable_text(table.definition.id()), std::string(dead_letter_action(row.action)), json.substr(0, bytes),

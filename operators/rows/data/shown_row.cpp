@@ -1,5 +1,6 @@
 #include <weir/rows/shown_row.hpp>
 
+#include <weir/encoding/utf8.hpp>
 #include <weir/rows/datum.hpp>
 
 namespace weir::rows {
@@ -11,9 +12,7 @@ std::string shown_value(const Vector& vector, std::size_t row, const DataType& t
 std::string shown_text(std::string text) {
   constexpr std::size_t kMostBytes = 200;
   if (text.size() <= kMostBytes) return text;
-  std::size_t end = kMostBytes;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-  text.resize(end);
+  text.resize(truncated_utf8(text, kMostBytes).size());
   return text + "...";
 }
 

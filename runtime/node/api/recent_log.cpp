@@ -7,6 +7,7 @@
 
 #include <weir/base/mapped.hpp>
 #include <weir/encoding/ascii.hpp>
+#include <weir/encoding/utf8.hpp>
 
 namespace weir {
 namespace {
@@ -30,9 +31,7 @@ std::string pattern_of(const wire::RecentLine& line) {
 
 void shorten_line(std::string& text) {
   if (text.size() <= kRecentLineBytes) return;
-  std::size_t end = kRecentLineBytes;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;  // not within a character
-  text = text.substr(0, end) + "…";
+  text = std::string(truncated_utf8(text, kRecentLineBytes)) + "…";
 }
 
 using NumberedLine = std::pair<std::uint64_t, wire::RecentLine>;

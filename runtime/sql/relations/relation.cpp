@@ -6,6 +6,7 @@
 #include <weir/base/error_codes.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/base/hex.hpp>
+#include <weir/encoding/utf8.hpp>
 
 namespace weir::sql {
 namespace {
@@ -96,9 +97,7 @@ std::string shortened(std::string text, std::size_t most) {
   constexpr std::size_t kHashDigits = 8;
   if (text.size() <= most) return text;
   std::uint64_t hash = hash_bytes(text);
-  std::size_t end = most - kHashDigits - 3;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;  // do not cut inside a UTF-8 character
-  text.resize(end);
+  text.resize(truncated_utf8(text, most - kHashDigits - 3).size());
   text += "...";
   for (std::size_t digit = 0; digit < kHashDigits; ++digit, hash >>= 4U) text += kHexDigits[hash & 15U];
   return text;
