@@ -1,11 +1,10 @@
 #include <weir/azure/blob_xml.hpp>
 
-#include <ctime>
-
 #include <tinyxml2.h>
 
 #include <weir/connectors/number_text.hpp>
 #include <weir/encoding/percent.hpp>
+#include <weir/http_client/http_client.hpp>
 
 namespace weir {
 namespace {
@@ -22,11 +21,6 @@ XmlNode parse_root(tinyxml2::XMLDocument& document, const std::string& body, con
   return XmlNode(document).FirstChildElement(name);
 }
 
-std::int64_t http_time_ms(const std::string& text) {
-  std::tm parts{};
-  return ::strptime(text.c_str(), "%a, %d %b %Y %H:%M:%S", &parts) == nullptr ? 0 : ::timegm(&parts) * 1000;
-}
-
 ListedBlob listed_blob(const XmlNode& entry) {
   const XmlNode name = entry.FirstChildElement("Name");
   const XmlNode properties = entry.FirstChildElement("Properties");
@@ -35,7 +29,7 @@ ListedBlob listed_blob(const XmlNode& entry) {
   ListedBlob blob{.name = is_encoded ? percent_decoded(text_in(name)) : text_in(name),
                   .tag = property("Etag"),
                   .bytes = number_from<std::uint64_t>(property("Content-Length")).value_or(0),
-                  .modified_ms = http_time_ms(property("Last-Modified"))};
+                  .modified_ms = parse_http_date(property("Last-Modified")).value_or(Duration(0)).count()};
   std::erase(blob.tag, '"');
   blob.has_slash = blob.name.ends_with('/');
   if (blob.has_slash) blob.name.pop_back();

@@ -32,10 +32,6 @@ std::vector<std::string> header_lines(const HttpFields& headers) {
   return mapped(headers, [](const auto& header) { return header.first + ": " + header.second; });
 }
 
-std::string byte_range(std::uint64_t offset, std::uint64_t bytes) {
-  return "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + bytes - 1);
-}
-
 std::optional<std::uint64_t> object_size_in(const StoreAnswer& answer, std::uint64_t offset) {
   if (answer.status == 200 && offset == 0) return answer.body.size();
   if (answer.status != 206) return std::nullopt;

@@ -35,8 +35,6 @@ std::string encoded_fields(const HttpFields& fields);
 /// Returns the lines of StoreRequest::headers.
 std::vector<std::string> header_lines(const HttpFields& headers);
 
-/// The value of the header Range. `bytes` must not be 0.
-std::string byte_range(std::uint64_t offset, std::uint64_t bytes);
 /// The size of the whole object, if the answer has its bytes from `offset` on.
 std::optional<std::uint64_t> object_size_in(const StoreAnswer& answer, std::uint64_t offset);
 

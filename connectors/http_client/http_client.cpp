@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 
 #include <curl/curl.h>
 #include <openssl/ssl.h>
@@ -274,6 +275,16 @@ std::string percent_encoded(std::string_view text, std::string_view kept) {
     else append_percent_escape(encoded, byte);
   }
   return encoded;
+}
+
+std::string byte_range(std::uint64_t offset, std::uint64_t bytes) {
+  return "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + bytes - 1);
+}
+
+std::optional<Duration> parse_http_date(const std::string& text) {
+  std::tm parts{};
+  if (::strptime(text.c_str(), "%a, %d %b %Y %H:%M:%S", &parts) == nullptr) return std::nullopt;
+  return Duration(std::chrono::seconds(::timegm(&parts)));
 }
 
 HttpOrigin http_origin(std::string_view text, const std::string& option) {

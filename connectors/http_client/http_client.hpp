@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -86,6 +87,12 @@ class StoreHttpClient {
 
 /// Writes all bytes as %XX but letters, digits, -._~ and those in `kept`.
 std::string percent_encoded(std::string_view text, std::string_view kept = {});
+
+/// The value of the header Range. `bytes` must not be 0.
+std::string byte_range(std::uint64_t offset, std::uint64_t bytes);
+
+/// Parses a date such as "Sun, 06 Nov 1994 08:49:37 GMT" into the time since 1970.
+std::optional<Duration> parse_http_date(const std::string& text);
 
 struct HttpOrigin {
   std::string scheme;  // "http://" or "https://"

@@ -1,7 +1,5 @@
 #include <weir/s3/bucket_client.hpp>
 
-#include <ctime>
-
 #include <weir/base/clock.hpp>
 #include <weir/base/crc32c.hpp>
 #include <weir/encoding/base64.hpp>
@@ -76,9 +74,9 @@ std::string reported_region(const StoreAnswer& answer) {
 /// How far the server's clock is ahead of this machine's, if the answer may be a refusal of the request's time.
 std::optional<Duration> reported_clock_offset(const StoreAnswer& answer) {
   if (answer.status != 400 && answer.status != 403) return std::nullopt;
-  std::tm parts{};
-  if (::strptime(header_value(answer, "date").c_str(), "%a, %d %b %Y %H:%M:%S", &parts) == nullptr) return std::nullopt;
-  return std::chrono::seconds(::timegm(&parts)) - Duration(SystemClock().now().ms);
+  const std::optional<Duration> date = parse_http_date(header_value(answer, "date"));
+  if (!date) return std::nullopt;
+  return *date - Duration(SystemClock().now().ms);
 }
 
 /// The authorities of a store also apply to an STS that is not Amazon's.

@@ -89,7 +89,7 @@ class S3Store final : public ObjectStore, public WholeObjects, public ObjectEdit
   std::optional<ObjectRange> read_version(const std::string& name, std::uint64_t offset, std::uint64_t bytes,
                                           const std::string& tag) override {
     S3Call call{.purpose = "read", .key = name, .headers = existing_object_headers(options_)};
-    call.headers["range"] = "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + bytes - 1);
+    call.headers["range"] = byte_range(offset, bytes);
     if (!tag.empty() && !tag.starts_with("W/")) call.headers["if-match"] = '"' + tag + '"';  // a weak tag never matches
     StoreAnswer answer = client_.send(call);
     if (answer.status == 404 && s3_error_code(answer) != "NoSuchBucket") return std::nullopt;
