@@ -48,10 +48,10 @@ const RowNumbers* RangeIndex::find(std::uint32_t probe, std::uint32_t first) try
   for (std::size_t i = 0; i < trees->size(); ++i) {
     const std::optional<JoinInterval> range = ranges_.alternatives[i].probe.of(probe);
     const auto visit = [&](const Entry& entry) {
-      if (entry.range.low <= range->high) rows_.push_back(entry.row);
-      return entry.range.low <= range->high;
+      rows_.push_back(entry.row);
+      return true;
     };
-    if (range) (*trees)[i].search([&](Int128 highest) { return highest >= range->low; }, visit);
+    if (range) search_overlapping((*trees)[i], *range, visit);
   }
   if (trees->size() > 1) {
     std::ranges::sort(rows_);

@@ -160,14 +160,13 @@ void HotKeyIndex::search_in_memory(Tree& tree, const JoinInterval& range, const 
   const JoinLog* const log = stored_.log();
   std::vector<Entry> obsolete;
   const auto visit = [&](const Entry& entry) {
-    if (entry.range.low > range.high) return false;
     const bool has_expired = log != nullptr && entry.until <= log->gone_until();
     const std::optional<JoinMatch> match = has_expired ? std::nullopt : stored_.find_again(key, {{}, entry.bucket, entry.number});
     if (is_candidate(match)) return offer(*match);
     obsolete.push_back(entry);
     return true;
   };
-  tree.search([&](Int128 highest) { return highest >= range.low; }, visit);
+  search_overlapping(tree, range, visit);
   for (const Entry& entry : obsolete) tree.edit(entry.key(), [&] { return entry; }, [](const Entry&) { return false; });
 }
 

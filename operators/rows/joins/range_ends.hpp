@@ -15,6 +15,14 @@ struct JoinInterval {
   Int128 high = kHighest;
 };
 
+/// Visits the entries whose intervals overlap `range`, until visit(entry) returns false. The SummaryTree must be ordered by
+/// entry.range.low, and its summary must be the greatest entry.range.high.
+template <class Tree, class Visit>
+void search_overlapping(const Tree& tree, const JoinInterval& range, const Visit& visit) {
+  tree.search([&](Int128 highest) { return highest >= range.low; },
+              [&](const auto& entry) { return entry.range.low <= range.high && visit(entry); });
+}
+
 /// Maps an operand of a difference to the double `value / unit + offset`, which is rounded outwards.
 struct DistanceScale {
   static constexpr double kFloatError = 1e-6;  // relative; a difference of FLOAT values is rounded
