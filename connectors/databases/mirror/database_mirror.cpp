@@ -21,7 +21,7 @@ class MirrorPublisher final : public Publisher, private DatabaseSession {
         sink_(std::move(sink)),
         catalog_(*database_),
         literals_(database_->dialect(), policy_.invalid_values, sink_),
-        target_{*database_, catalog_, literals_, policy_, links_.log->behavior()} {
+        target_{*database_, catalog_, literals_, policy_, links_.log->behavior(), sink_} {
     catalog_.refresh();
     states_ = read_table_states(target_, links_.board->mirror());
     links_.board->show(states_.board);

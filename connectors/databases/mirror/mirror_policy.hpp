@@ -29,8 +29,9 @@ class SchemaChangePolicy {
   std::string option_;
 };
 
-/// For a target table that has rows, and was not created by a mirror of the same source table.
-enum class ExistingRows : std::uint8_t { Fail, Replace };
+/// For a target table that has rows, and was not created by a mirror of the same source table. If the server cannot tell whether
+/// it was, Fail only warns, and Strict refuses the table.
+enum class ExistingRows : std::uint8_t { Fail, Replace, Strict };
 
 /// For a value that the target cannot store, such as NaN in MySQL. With Null, the sink warns about the column. Unless this is Fail, the rows
 /// that the target rejects are set aside in a table of dead letters.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/operator_warning.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/source_identity.hpp>
 #include <weir/connectors/table_difference.hpp>
@@ -66,7 +67,7 @@ std::vector<TableStatement> SchemaEvolution::take_statements() {
   return ddl_.take();
 }
 
-/// A complete copy also changes the table whose name it takes. The identities are recorded again after the DDL.
+/// A complete copy also changes the table whose name it takes.
 void SchemaEvolution::verify_tables(const SchemaEvent& event) {
   if (event.keeps_version() && event.action != DatabaseAction::CopyEnd) return;
   std::vector<TargetTable*> tables = target_.catalog.tables_of(event.table.id);
@@ -78,24 +79,37 @@ void SchemaEvolution::verify_tables(const SchemaEvent& event) {
       if (table.stored_as == name) tables.push_back(&table);
     }
   }
-  for (TargetTable* table : tables) {
-    if (table->status == Status::Dropped || created_.contains(table->id) || !verified_.insert(table->id).second) continue;
-    if (is_replaced(*table) && has_protected_rows(table->stored_as))
-      refuse(table->stored_as,
-             "has replaced the table that the mirror wrote, or was rebuilt; put that table back, or set 'sink.existing-rows' = 'replace' "
-             "to give this one to the mirror");
-    table->identity.clear();
-  }
+  for (TargetTable* table : tables) verify(*table);
 }
 
-bool SchemaEvolution::is_replaced(const TargetTable& table) {
-  if (table.identity.empty()) return false;
+/// The identity is recorded again after the DDL.
+void SchemaEvolution::verify(TargetTable& table) {
+  if (table.status == Status::Dropped || created_.contains(table.id) || !verified_.insert(table.id).second) return;
+  const Identity identity = compare_identity(table);
+  table.identity.clear();
+  const TargetName& name = table.stored_as;
+  if (identity == Identity::Same || !has_protected_rows(name)) return;
+  if (identity == Identity::Replaced)
+    refuse(name,
+           "has replaced the table that the mirror wrote; put that table back, or set 'sink.existing-rows' = 'replace' to give this one "
+           "to the mirror");
+  const std::string doubt = "has a new creation time, so somebody has altered, rebuilt or replaced it; ";
+  if (target_.policy.existing_rows == ExistingRows::Strict)
+    refuse(name, doubt + "to give it to the mirror, set 'sink.existing-rows' = 'fail'");
+  warn(target_.sink,
+       title_of(name) + " " + doubt + "the mirror now alters or empties it as its own, which 'sink.existing-rows' = 'strict' prevents");
+}
+
+SchemaEvolution::Identity SchemaEvolution::compare_identity(const TargetTable& table) {
+  if (table.identity.empty()) return Identity::Same;
   const std::string current = target_.database.identity_of(table.stored_as);
-  return current != table.identity && current.starts_with(scope_of_identity(table.identity));
+  if (current == table.identity || !current.starts_with(scope_of_identity(table.identity))) return Identity::Same;
+  const auto without_stamp = [](const std::string& identity) { return identity.substr(0, identity.find(' ')); };
+  return without_stamp(current) == without_stamp(table.identity) ? Identity::Doubtful : Identity::Replaced;
 }
 
 bool SchemaEvolution::has_protected_rows(const TargetName& name) {
-  return target_.policy.existing_rows == ExistingRows::Fail &&
+  return target_.policy.existing_rows != ExistingRows::Replace &&
          !target_.database.run("SELECT 1 FROM " + dialect_.quoted(name) + " LIMIT 1").empty();
 }
 
@@ -169,6 +183,7 @@ void SchemaEvolution::start(const SourceTable& source) {
       has_protected_rows(holder->stored_as))
     refuse(name,
            "has the rows of '" + definition.database + "' on another source server; to delete them, set 'sink.existing-rows' = 'replace'");
+  verify(*holder);
   for (auto& [id, other] : target_.catalog.tables) {
     if (&other != holder && other.source.id == holder->source.id && other.status == Status::Live) other.status = Status::Dropped;
   }
@@ -270,7 +285,7 @@ TargetTable* SchemaEvolution::holder_of(const TargetName& name) {
     TargetTable& table = next->second;
     const bool has_name = table.name() == name && table.status != Status::Dropped;
     if (has_name && !created_.contains(table.id) && !verified_.contains(table.id) &&
-        (target_.database.describe(table.stored_as).types.empty() || is_replaced(table))) {
+        (target_.database.describe(table.stored_as).types.empty() || compare_identity(table) == Identity::Replaced)) {
       next = tables.erase(next);
       continue;
     }
@@ -288,9 +303,11 @@ ExistingTable SchemaEvolution::untracked_table(const TargetName& name) {
   return is_in_use(name) ? ExistingTable() : target_.database.describe(name);
 }
 
-void SchemaEvolution::refuse(const TargetName& name, const std::string& problem) const {
+std::string SchemaEvolution::title_of(const TargetName& name) const {
   const TargetDatabase::Properties& target = target_.database.properties();
-  throw Rejection(target.title + ": the table " + dialect_.quoted(name) + " in '" + target.database + "' " + problem);
+  return target.title + ": the table " + dialect_.quoted(name) + " in '" + target.database + "'";
 }
+
+void SchemaEvolution::refuse(const TargetName& name, const std::string& problem) const { throw Rejection(title_of(name) + " " + problem); }
 
 }  // namespace weir::databases

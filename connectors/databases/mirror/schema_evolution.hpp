@@ -19,7 +19,10 @@ class SchemaEvolution {
   std::vector<TableStatement> take_statements();
 
  private:
+  enum class Identity : std::uint8_t { Same, Doubtful, Replaced };
+
   void verify_tables(const SchemaEvent& event);
+  void verify(TargetTable& table);
   void evolve(TargetTable& table, const SchemaEvent& event);
   void truncate(TargetTable& table, const SchemaEvent& event);
   TableDefinition target_definition(const TableDefinition& source) const;
@@ -31,11 +34,12 @@ class SchemaEvolution {
   void rename(TargetTable& table, const SourceTable& source);
   void drop(TargetTable& table);
 
-  bool is_replaced(const TargetTable& table);
+  Identity compare_identity(const TargetTable& table);
   bool has_protected_rows(const TargetName& name);
   TargetTable* holder_of(const TargetName& name);
   bool is_in_use(const TargetName& name) const;
   ExistingTable untracked_table(const TargetName& name);
+  std::string title_of(const TargetName& name) const;
   [[noreturn]] void refuse(const TargetName& name, const std::string& problem) const;
 
   const MirrorTarget& target_;

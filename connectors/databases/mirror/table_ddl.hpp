@@ -14,6 +14,7 @@ struct MirrorTarget {
   ValueLiterals& literals;
   const MirrorPolicy& policy;
   SchemaChangeBehavior behavior;  // fixed for the transaction
+  std::string sink;               // its name, for warnings
 
   bool is_lenient() const { return behavior != SchemaChangeBehavior::Evolve; }
   bool archives_truncated_rows() const { return is_lenient() && policy.truncated_rows == TruncatedRows::Archive; }

@@ -96,7 +96,8 @@ class TargetDatabase {
   virtual Rows run(const std::string& statements) = 0;
   virtual ExistingTable describe(const TargetName& table) = 0;
   /// "scope/id", where the ID differs for a table that has taken the name of another. IDs of different scopes cannot be compared, as after
-  /// a restore of the whole database. DDL may change the ID. Empty if there is no such table.
+  /// a restore of the whole database. If such a table can have the same ID, a space and a stamp follow, which differs for it, but may
+  /// also change with any DDL. Empty if there is no such table.
   virtual std::string identity_of(const TargetName& table) = 0;
   /// Whether the table has a unique index besides its primary key.
   virtual bool has_unique_index(const TargetName& table) = 0;

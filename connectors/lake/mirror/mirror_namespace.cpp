@@ -125,7 +125,7 @@ void MirrorNamespace::require_replaceable(MirrorTable& existing, const databases
                              " map to this name; exclude or rename one of them");
     if (is_from_same_server(earlier->definition, source)) return;
   }
-  if (options_.policy.existing_rows == ExistingRows::Fail && !existing.is_empty())
+  if (options_.policy.existing_rows != ExistingRows::Replace && !existing.is_empty())
     throw PermanentFailure("it has rows that no mirror of " + source.database +
                            " on this source server has written; to delete them, set 'sink.existing-rows' = 'replace'");
   if (!existing.source()) return;

@@ -163,7 +163,8 @@ class MirrorDialect final : public databases::TargetDialect {
   }
 
   databases::Statements create_table(const TargetName& table, const std::string& elements) const override {
-    return {"CREATE TABLE " + quoted(table) + " (" + elements + ") ENGINE = InnoDB ROW_FORMAT = DYNAMIC"};
+    return {"CREATE TABLE " + quoted(table) + " (" + elements + ") ENGINE = InnoDB ROW_FORMAT = DYNAMIC COMMENT = '" +
+            databases::hashed_name("weir_mirror", table.name) + "'"};
   }
 
   databases::Statements rename_table(const TargetName& from, const TargetName& to) const override {

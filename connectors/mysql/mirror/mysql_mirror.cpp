@@ -2,9 +2,7 @@
 
 #include <algorithm>
 
-#include <weir/base/hex.hpp>
 #include <weir/connectors/database_mirror.hpp>
-#include <weir/encoding/ascii.hpp>
 #include <weir/mysql/checksum_reader.hpp>
 #include <weir/mysql/column_literal.hpp>
 #include <weir/mysql/ddl_journal.hpp>
@@ -29,39 +27,6 @@ Connection& with_created_database(Connection& server, const std::string& databas
     server.run("CREATE DATABASE IF NOT EXISTS " + quote_name(database) + " CHARACTER SET utf8mb4; USE " + quote_name(database));
   }
   return server;
-}
-
-/// The spelling of an ASCII name in InnoDB's dictionary.
-std::string innodb_spelling(const std::string& name) {
-  std::string spelled;
-  for (const char character : name) {
-    if (ascii::is_letter_or_digit(character) || character == '_') spelled += character;
-    else append_hex(spelled += "@00", character);
-  }
-  return spelled;
-}
-
-/// By table name. InnoDB's ID changes when a table is rebuilt. Without the privilege PROCESS, and for partitioned tables and names outside
-/// ASCII, there is only the time of creation, which any ALTER TABLE may change. Both differ in a replica.
-std::map<std::string, std::string> read_table_ids(Connection& server, const std::string& database) {
-  std::map<std::string, std::string> innodb_ids;
-  const std::string prefix = innodb_spelling(database) + "/";
-  const std::string view = server.is_mariadb() || server.version() < 80000 ? "innodb_sys_tables" : "innodb_tables";
-  try {
-    for (const Tuple& row :
-         server.run("SELECT name, table_id FROM information_schema." + view + " WHERE name LIKE " + quote_text(prefix + "%")))
-      innodb_ids[row[0].value_or("")] = row[1].value_or("");
-  } catch (const ServerError&) {
-    innodb_ids.clear();  // the user may not read them
-  }
-  std::map<std::string, std::string> ids;
-  for (const Tuple& row : server.run("SELECT table_name, @@server_id, UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
-                                     "WHERE table_schema = " +
-                                     quote_text(database))) {
-    const auto found = innodb_ids.find(prefix + innodb_spelling(row[0].value()));
-    ids[*row[0]] = row[1].value_or("") + (found != innodb_ids.end() ? "#" + found->second : "@" + row[2].value_or(""));
-  }
-  return ids;
 }
 
 class MirrorDatabase final : public databases::TargetDatabase {
@@ -112,12 +77,15 @@ class MirrorDatabase final : public databases::TargetDatabase {
     return found;
   }
 
-  /// CREATE TABLE LIKE copies every mark that a table could carry, so this uses what the server assigns.
+  /// MySQL has no ID that survives ALTER TABLE, so the mirror marks the tables that it creates in the first word of their comment.
+  /// CREATE TABLE LIKE copies that mark, and other tables have none, so the creation time follows as the stamp.
   std::string identity_of(const databases::TargetName& table) override {
-    const auto stored = [&](const std::string& name) { return has_lowercase_names_ ? ascii::lowercase(name) : name; };
-    if (!table_ids_) table_ids_ = read_table_ids(server_, stored(properties_.database));
-    const auto found = table_ids_->find(stored(table.name));
-    return found == table_ids_->end() ? "" : (*table_ids_)[properties_.catalog] + "/" + found->second;
+    const Rows found =
+        server_.run("SELECT table_comment, UNIX_TIMESTAMP(create_time) FROM information_schema.tables WHERE table_schema = " +
+                    quote_text(properties_.database) + " AND table_name = " + quote_text(table.name));
+    if (found.empty()) return {};
+    const std::string comment = found[0][0].value_or("");
+    return "/" + (comment.starts_with("weir_mirror") ? comment.substr(0, comment.find(' ')) : "") + " " + found[0][1].value_or("");
   }
 
   bool has_unique_index(const databases::TargetName& table) override {
@@ -155,7 +123,6 @@ class MirrorDatabase final : public databases::TargetDatabase {
     // With the short timeout, a frozen worker loses its locks.
     if (server_.value("SET wait_timeout = 30; SELECT GET_LOCK(" + lock_ + ", 10)") != "1")
       throw Failure(server_.title() + ": another mirror is writing to the database '" + properties_.database + "'");
-    table_ids_.reset();
     journal_.complete();
     server_.run("BEGIN");
   }
@@ -199,7 +166,6 @@ class MirrorDatabase final : public databases::TargetDatabase {
  private:
   void complete_journal(const std::set<databases::SchemaVersion>& retried) {
     server_.run("COMMIT");
-    table_ids_.reset();
     journal_.complete(retried);
     server_.run("BEGIN");
   }
@@ -225,11 +191,9 @@ class MirrorDatabase final : public databases::TargetDatabase {
   MarkerTable markers_;
   DdlJournal journal_;
   const std::string lock_;
-  const bool has_lowercase_names_ = server_.value("SELECT @@lower_case_table_names") == "1";
   std::unique_ptr<databases::TargetDialect> dialect_;
   Properties properties_;
-  std::optional<std::string> usual_lock_waits_;                  // the assignments that restore them, while they are shortened
-  std::optional<std::map<std::string, std::string>> table_ids_;  // as of this transaction
+  std::optional<std::string> usual_lock_waits_;  // the assignments that restore them, while they are shortened
 };
 
 }  // namespace

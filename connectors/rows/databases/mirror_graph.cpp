@@ -73,7 +73,7 @@ MirrorPolicy mirror_policy_of(const MirrorSpec& spec, const Options& job_options
   MirrorPolicy policy{.schema_changes = {job_options, spec.live_option, behavior}};
   policy.table_errors = static_cast<TableErrors>(options.choice("table-errors").value());
   if (!spec.target.connection) return policy;
-  if (options.is("sink.existing-rows", "replace")) policy.existing_rows = ExistingRows::Replace;
+  policy.existing_rows = static_cast<ExistingRows>(options.choice("sink.existing-rows").value());
   policy.invalid_values = static_cast<InvalidValues>(options.choice("sink.invalid-values").value());
   if (options.is("sink.truncated-rows", "keep")) policy.truncated_rows = TruncatedRows::Keep;
   return policy;

@@ -31,24 +31,40 @@ class MySqlToMySql(mirror_tables_test.Tables):
 class PostgresToMySql(mirror_tables_test.Tables):
     direction = ("postgres", "mysql")
 
-    def test_a_like_copy_is_not_taken_for_the_table_of_the_mirror(self):
+    def replace_and_truncate(self, table, definition):
+        self.catch_up()
+        is_old = "SELECT MAX(create_time) < NOW() - INTERVAL 1 SECOND FROM information_schema.tables WHERE table_schema = DATABASE()"
+        self.expect_rows(is_old, "1")  # creation times have whole seconds
+        self.target.run(f"""CREATE TABLE fresh {definition}; INSERT INTO fresh (id) VALUES (7);
+            RENAME TABLE {table} TO gone, fresh TO {table}; DROP TABLE gone""")
+        self.source.run(f"TRUNCATE {table}")
+
+    def test_a_like_copy_causes_a_warning_and_a_table_without_the_comment_is_held(self):
+        def warnings():
+            return printed_by(self.process).count("has a new creation time")
+
         self.target.create().run("CREATE TABLE b (id int PRIMARY KEY)")  # which the mirror adopts
         self.begin(self.EVOLVE)
-        self.source.run(f"{self.source.retype('a', 'x', 'bigint')}; UPDATE a SET x = 4")  # the mirror's own rebuild
-        self.expect_equal()
-        self.target.run("CREATE INDEX mine ON a (x)")
-        self.source.run("ALTER TABLE a ADD z int; UPDATE a SET x = 5")
-        self.expect_equal()
-        self.catch_up()
-        for table in "ab":
-            self.target.run(f"""CREATE TABLE fresh LIKE {table}; INSERT INTO fresh (id) VALUES (7);
-                RENAME TABLE {table} TO moved_{table}, fresh TO {table}""")
-            self.source.run(f"TRUNCATE {table}")
-            self.expect_state(table, "held", "has replaced the table")
-            self.assertEqual(self.target.run(f"SELECT id FROM {table}"), ["7"])
-            self.target.run(f"RENAME TABLE {table} TO fresh, moved_{table} TO {table}; DROP TABLE fresh")
-            self.ask("mirror", "resume", table)
+        for number, table in enumerate("ab", 1):
+            self.replace_and_truncate(table, f"LIKE {table}")
             self.expect_equal()
+            self.expect(warnings, number)
+        for change in (self.source.retype("a", "x", "bigint"), "ALTER TABLE a ADD z int"):  # the mirror's own DDL causes no warning
+            self.source.run(f"{change}; DELETE FROM a; INSERT INTO a (id) VALUES (1)")
+            self.catch_up()
+        self.replace_and_truncate("a", "(id int PRIMARY KEY)")
+        self.expect_state("a", "held", "has replaced the table")
+        self.assertEqual((self.target.run("SELECT id FROM a"), warnings()), (["7"], 2))
+
+    def test_a_strict_mirror_holds_a_like_copy(self):
+        self.begin(self.EVOLVE + ", 'sink.existing-rows' = 'strict'")
+        self.replace_and_truncate("a", "LIKE a")
+        self.expect_state("a", "held", "has a new creation time")
+        self.assertEqual(self.target.run("SELECT id FROM a"), ["7"])
+        self.target.run("DELETE FROM a")
+        self.ask("mirror", "resume", "a")
+        self.source.run("INSERT INTO a (id) VALUES (8)")
+        self.expect_equal()
 
     def test_a_change_of_a_refused_row_leaves_its_accepted_twin(self):
         self.source.run(self.source.keyless("twins", "x int"))
