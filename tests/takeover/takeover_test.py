@@ -375,7 +375,9 @@ tables.from_path("sales").select((col("id") % 40).alias("id")).distinct().select
                 self.assertIn("receives the difference", self.take_over(*words))
 
     def test_a_difference_is_refused_if_the_database_may_convert_the_key(self):
+        database().run("CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false)")
         cases = [
+            ("text COLLATE caseless", "STRING", "CAST(shop AS STRING)", True),
             ("char(8)", "STRING", "CAST(shop AS STRING)", True),
             ("uuid", "STRING", "CAST(shop AS STRING)", True),
             ("numeric(10, 1)", "DECIMAL(10, 2)", "shop", True),
@@ -441,6 +443,20 @@ class FromDatabase(TakeoverTest):
         self.start_nodes(1)
         self.take_over("INSERT INTO totals SELECT k, COUNT(*) FROM t GROUP BY k", self.savepoint())
         self.expect(lambda: Counter(server.run("SELECT CONCAT(k, ':', n) FROM totals")), ["1:2", "2:1"])
+
+    @long_only
+    def test_a_stale_key_is_deleted_without_the_new_key_that_its_collation_considers_equal(self):
+        """Without a transaction for all tasks, the deletion and the write of each pair arrive in any order."""
+        server, sales = MySql(), self.topic()
+        savepoint = self.savepoint((sales, sales.send(60)))
+        stale = ", ".join(f"('{'Eé'[i % 2]}{i}', {i})" for i in range(70))
+        server.run(f"CREATE TABLE kept (k varchar(9) COLLATE utf8mb4_general_ci PRIMARY KEY, id int); INSERT INTO kept VALUES {stale}")
+        self.tables = sales.table() + f"CREATE TABLE kept (k STRING PRIMARY KEY NOT ENFORCED, id INT) WITH ({server.options('kept')});"
+        ranked = "SELECT 'e' || CAST(id AS STRING) AS k, id, ROW_NUMBER() OVER (PARTITION BY shop ORDER BY id) AS n FROM sales"
+        self.start_nodes(1)
+        said = self.take_over(f"INSERT INTO kept SELECT k, id FROM ({ranked}) WHERE n <= 60", savepoint, "--parallelism", "3")
+        self.assertIn("receives the difference", said)
+        self.expect(lambda: Counter(server.run("SELECT k FROM kept")), [f"e{i}" for i in range(60)])
 
 
 class DryRuns(TakeoverTest):

@@ -22,7 +22,8 @@ std::string catalog_columns_query(const std::string& oid) {
          "is_array OR typtype <> 'd', step + 1 FROM r JOIN pg_type t ON t.oid = type WHERE typtype = 'd' OR typinput = "
          "'array_in'::regproc) "
          "SELECT DISTINCT ON (attnum) attname, attnotnull, typname, modifier, CASE WHEN is_array THEN greatest(attndims, 1) ELSE 0 END, "
-         "(SELECT array_position(conkey, attnum) FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p') "
+         "(SELECT array_position(conkey, attnum) FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p'), "
+         "EXISTS (SELECT FROM pg_collation c WHERE c.oid = attcollation AND to_jsonb(c) ->> 'collisdeterministic' = 'false') "
          "FROM a JOIN r USING (attnum) JOIN pg_type t ON t.oid = type ORDER BY attnum, step DESC";
 }
 
@@ -78,8 +79,9 @@ class PostgresCatalogReader final : public CatalogReader {
     for (const postgres::Tuple& column : connection(database).run(catalog_columns_query(*relation[0]))) {
       std::string type = sql_type_of_postgres(*column[2], std::stoi(*column[3]));
       for (int dimensions = std::stoi(*column[4]); dimensions > 0; --dimensions) type.insert(0, "ARRAY<") += ">";
-      const bool is_text = column[2] == "text" || column[2] == "varchar";
-      table.columns.push_back({.name = *column[0], .type = column[1] == "t" ? type + " NOT NULL" : type, .converts_text = !is_text});
+      // Under a nondeterministic collation, an upsert keeps the stored spelling of its key.
+      const bool keeps_text = (column[2] == "text" || column[2] == "varchar") && column[6] != "t";
+      table.columns.push_back({.name = *column[0], .type = column[1] == "t" ? type + " NOT NULL" : type, .converts_text = !keeps_text});
       if (column[5]) key[std::stoi(*column[5])] = *column[0];
     }
     table.primary_key = map_values(key);
