@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Learners give River's answer to each row: on streams of several shapes, by key and shared, through kills and other parallelisms.
 
-WEIR_SEED draws other streams. On some of them a Hoeffding tree parts from River's; deploy/manual/cpp/learning.md says how.
+WEIR_SEED draws other streams. On some of them a Hoeffding tree parts from River's; operators/learning/README.md says how.
 """
 
 import json
