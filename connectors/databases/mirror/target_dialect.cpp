@@ -4,6 +4,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/hex.hpp>
+#include <weir/encoding/utf8.hpp>
 
 namespace weir::databases {
 
@@ -20,9 +21,7 @@ std::string TargetDialect::drop_column(const std::string& table, const std::stri
 
 std::string hashed_name(std::string_view name, std::string_view identity) {
   constexpr std::size_t kKeptBytes = 54;
-  std::size_t size = std::min(name.size(), kKeptBytes);
-  while (size > 0 && size < name.size() && (name[size] & 0xc0) == 0x80) --size;
-  std::string hashed = std::string(name.substr(0, size)) + '_';
+  std::string hashed = std::string(truncated_utf8(name, kKeptBytes)) + '_';
   const std::uint64_t hash = hash_bytes(identity);
   for (unsigned shift = 0; shift < 32; shift += 4) hashed += kHexDigits[hash >> shift & 0xf];
   return hashed;
