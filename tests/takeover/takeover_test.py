@@ -228,6 +228,8 @@ tables.from_path("sales").select((col("id") % 40).alias("id")).distinct().select
         said = self.take_over(
             f"INSERT INTO counts SELECT shop, COUNT(*) {TUMBLING}", self.savepoint((sales, offsets), watermarks=[EPOCH + 60_000_000])
         )
+        self.assertIn("warning: the startup mode of table 'sales' does not tell at which offsets Flink began; if it has skipped", said)
+        self.assertIn("warning: the start of the replay of table 'sales' was found by sampling", said)
         replayed = int(said.partition("after a replay of ")[2].split()[0])
         self.assertTrue(150_000 < replayed < 450_000, said)
         counts = window_counts(sales.sales).items()

@@ -125,19 +125,22 @@ void TakenTopics::skip_older_rows(LogOffsets& starts, EventTime since) const {
   }
 }
 
-LogOffsets TakenTopics::starts_for(EventTime since) const {
+TakenTopics::Replay TakenTopics::replay_for(EventTime since) const {
   const bool needs_all = since == EventTime::min();
   const LogOffsets began = where_flink_began();
   LogOffsets starts;
   LogOffsets truncated;
+  bool knows_origin = true;
   for (const auto& [partition, end] : ends_) {
     const std::int64_t first = log_.first.at(partition);
     const std::int64_t origin = began.contains(partition) ? began.at(partition) : 0;
     starts[partition] = std::clamp(origin, first, end);
     if (origin < first) truncated[partition] = first;
-    if (!needs_all || began.contains(partition) || end == 0) continue;
-    consents_.require(TakeoverConsents::Risk::History,
-                      "the startup mode of " + title_ + " does not tell at which offsets Flink began, and so which messages its state has",
+    knows_origin &= began.contains(partition) || end == 0;
+  }
+  const std::string unknown_origin = "the startup mode of " + title_ + " does not tell at which offsets Flink began";
+  if (needs_all && !knows_origin) {
+    consents_.require(TakeoverConsents::Risk::History, unknown_origin + ", and so which messages its state has",
                       "to replay all that are left");
   }
   const std::set<std::string> complete = needs_all || truncated.empty() ? std::set<std::string>() : has_only_older_rows(truncated, since);
@@ -148,8 +151,16 @@ LogOffsets TakenTopics::starts_for(EventTime since) const {
                           (needs_all ? "" : ", and all rows since " + to_text(since) + " are needed"),
                       kRetainedRemedy);
   }
-  if (!needs_all) skip_older_rows(starts, since);
-  return starts;
+  Replay replay{starts};
+  if (needs_all) return replay;
+  if (!knows_origin)
+    replay.warnings.push_back(unknown_origin + "; if it has skipped rows since " + to_text(since) + ", Weir's results include them");
+  skip_older_rows(replay.starts, since);
+  if (replay.starts != starts) {
+    replay.warnings.push_back("the start of the replay of " + title_ + " was found by sampling event times; it misses an earlier message " +
+                              "whose time is after " + to_text(since) + ", and ahead of its successors by more than the watermark delay");
+  }
+  return replay;
 }
 
 }  // namespace weir::sql

@@ -22,9 +22,13 @@ class TakenTopics {
   std::optional<std::int64_t> uncommitted_messages() const;
   /// Returns the watermarks of the slowest and the fastest partition at these offsets, or EventTime::min() if they are not known.
   std::ranges::minmax_result<EventTime> watermarks_at_ends() const;
+  struct Replay {
+    LogOffsets starts;
+    std::vector<std::string> warnings = {};  // the assumptions about these offsets that cannot be checked
+  };
   /// Returns offsets that precede all rows which Flink has read, and whose event time is `since` or later. For EventTime::min(), these are
   /// the offsets at which Flink began.
-  LogOffsets starts_for(EventTime since) const;
+  Replay replay_for(EventTime since) const;
 
  private:
   std::int64_t end_of(const std::string& partition, std::int64_t saved) const;

@@ -267,7 +267,9 @@ class TakeoverPlanner {
   void add_offsets(const std::string& name, const Topics& table) {
     rows::TakenLog& log = plan_.record.tables[name];
     log.ends = table.offsets.ends();
-    log.starts = table.since == EventTime::max() ? log.ends : table.offsets.starts_for(table.since);
+    const TakenTopics::Replay replay =
+        table.since == EventTime::max() ? TakenTopics::Replay{log.ends} : table.offsets.replay_for(table.since);
+    log.starts = replay.starts;
     std::int64_t replayed = 0;
     std::vector<std::string> ends;
     for (const auto& [partition, end] : log.ends) {
@@ -278,6 +280,7 @@ class TakeoverPlanner {
     if (table.since != EventTime::max()) line += ", after a replay of " + std::to_string(replayed) + " messages";
     if (table.since != EventTime::max() && table.since != EventTime::min()) line += " for the rows since " + to_text(table.since);
     plan_.report.push_back(std::move(line));
+    for (const std::string& warning : replay.warnings) warn(warning);
   }
 
   void add_snapshot(const Scan& scan) {
