@@ -75,24 +75,12 @@ class FlinkJob:
     def __init__(self, flink, name):
         self.flink, self.name = flink, name
 
-    def status(self):
-        """Raises RuntimeError once the job has ended."""
-        return self.flink.ask("status", self.name)
-
     def stop(self, drain=False):
         """Stops the job with a savepoint, and returns the savepoint's directory."""
         return Path(self.flink.ask("stop", self.name, self.flink.folder.as_uri(), drain).removeprefix("file:"))
 
-    def savepoint(self):
-        """Takes a savepoint, and lets the job continue."""
-        return Path(self.flink.ask("savepoint", self.name, self.flink.folder.as_uri()).removeprefix("file:"))
-
     def cancel(self):
         self.flink.ask("cancel", self.name)
-
-    def wait(self):
-        """Waits for the end of a job with bounded input."""
-        self.flink.ask("wait", self.name)
 
 
 class Flink:

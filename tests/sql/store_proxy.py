@@ -58,7 +58,6 @@ class Request:
     headers: Message
     body: bytes  # dropped once the request is answered
     uploaded: int = 0  # bytes of the body
-    downloaded: int = 0
     status: int | None = None  # None until it is answered, and after a reset
     fault: str | None = None  # "outage", "throttled", "reset before" or "reset after" (the server acted)
     # Positions in the proxy's order of events. A request whose `began` exceeds another's `ended` may have waited for that one.
@@ -194,7 +193,7 @@ class Forwarder(BaseHTTPRequestHandler):
             self.connection.close()
             self.close_connection = True
             return
-        request.status, request.downloaded = answer.status, len(answer.body)
+        request.status = answer.status
         self.send_response_only(answer.status)
         for name, value in answer.headers.items():
             self.send_header(name, value)

@@ -38,10 +38,8 @@ public final class Jobs {
     switch (words[0]) {
       case "start": return start(words);
       case "stop": return job.stopWithSavepoint(Boolean.parseBoolean(words[3]), words[2], SavepointFormatType.CANONICAL).get();
-      case "savepoint": return job.triggerSavepoint(words[2], SavepointFormatType.CANONICAL).get();
       case "cancel": return job.cancel().get();
-      case "wait": return job.getJobExecutionResult().get().getJobID();
-      default: return job.getJobStatus().get();
+      default: throw new IllegalArgumentException("unknown command " + words[0]);
     }
   }
 
