@@ -11,7 +11,6 @@ import json
 import math
 import os
 import re
-import socket
 import subprocess
 import sys
 import threading
@@ -24,7 +23,7 @@ from typing import Any
 from urllib.parse import quote, urlencode
 
 from minio import ACCESS_KEY, SECRET_KEY, Minio
-from nodes import free_port
+from nodes import free_port, is_open
 from objects_long import ask
 from servers import Server, require
 from store_proxy import Answer, Request, StoreProxy, azure_error, json_error
@@ -203,8 +202,7 @@ class Azurite(CloudStore):
         return self.emulator_port
 
     def answers(self) -> bool:
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.emulator_port)) == 0
+        return is_open(self.emulator_port)
 
     def access(self, endpoint: str) -> dict[str, str]:
         return {"azure.endpoint": endpoint + "/weir", "azure.account-key": self.KEY}

@@ -32,6 +32,11 @@ def free_addresses(count):
     return [f"127.0.0.1:{port}" for port in free_ports(count)]
 
 
+def is_open(port):
+    with socket.socket() as client:
+        return client.connect_ex(("127.0.0.1", port)) == 0
+
+
 class ClusterTest(ShopTest):
     work = ("--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms")
 

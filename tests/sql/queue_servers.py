@@ -2,20 +2,14 @@
 
 import contextlib
 import json
-import socket
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from nodes import free_ports
+from nodes import free_ports, is_open
 from run import SECONDS
 from servers import PASSWORD, SERVER_SCRIPTS, ScriptTest, Server, make_certificate, require, skip
-
-
-def is_open(port):
-    with socket.socket() as client:
-        return client.connect_ex(("127.0.0.1", port)) == 0
 
 
 class QueueServer(Server):

@@ -151,6 +151,11 @@ class Broker(Server):
         response = self.request(21, 1, struct.pack(">i", 1), topic, struct.pack(">iiqi", 1, partition, before, SECONDS * 1000))
         assert response[-2:] == b"\0\0", "the broker keeps the messages"
 
+    def committed(self, group, topic):
+        """Sends the request OffsetFetch. An offset that is not committed is -1."""
+        response = self.request(9, 1, group, struct.pack(">i", 1), topic, struct.pack(">4i", 3, 0, 1, 2))
+        return [offset for _, offset, _, _ in sorted(struct.iter_unpack(">iqhh", response[-48:]))]
+
     def send(self, topic, messages, *words, partition=0):
         """A message is a text, a dict, or a pair of such with its key first; None or an empty text is no key or no value."""
 

@@ -1,10 +1,9 @@
 """The program web_service.py as a server of the matrix test."""
 
-import socket
 import sys
 
 import web_service
-from nodes import free_port
+from nodes import free_port, is_open
 from servers import Server, require
 
 
@@ -15,8 +14,7 @@ class WebStore(Server):
         self.launch([sys.executable, web_service.__file__, self.folder, str(self.port)], self.folder)
 
     def answers(self):
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
+        return is_open(self.port)
 
     def options(self, path):
         return f"'connector' = 'http', 'url' = 'http://127.0.0.1:{self.port}/{path}'"

@@ -13,11 +13,6 @@ class GroupBroker(Broker):
         head = [group, struct.pack(">i", -1), "", struct.pack(">qi", -1, 1), topic, struct.pack(">i", len(offsets))]
         return self.request(8, 2, *head, partitions).endswith(b"\0\0")
 
-    def committed(self, group, topic):
-        """Sends the request OffsetFetch. An offset that is not committed is -1."""
-        response = self.request(9, 1, group, struct.pack(">i", 1), topic, struct.pack(">4i", 3, 0, 1, 2))
-        return [offset for _, offset, _, _ in sorted(struct.iter_unpack(">iqhh", response[-48:]))]
-
     def contents(self):
         """The groups, the topics, and the end offsets of all partitions, including those in which commits are stored."""
         topics = sorted(

@@ -121,7 +121,7 @@ class LoginTest(ScriptTest):
     def check_copy(self):
         """Returns the job's metrics."""
         self.wait_for(self.job, lambda: len(self.copied()) >= self.sent, "all rows")
-        self.wait_for(self.job, lambda: broker.committed(self.topic, self.topic) == self.sent, "the committed offsets")
+        self.wait_for(self.job, lambda: sum(max(n, 0) for n in broker.committed(self.topic, self.topic)) == self.sent, "the offsets")
         metrics = urllib.request.urlopen(f"http://{self.http}/metrics").read().decode()
         self.kill(self.job)
         self.assertEqual(self.copied(), list(range(self.sent)))

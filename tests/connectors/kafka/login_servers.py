@@ -3,8 +3,6 @@
 import base64
 import datetime
 import json
-import socket
-import struct
 import subprocess
 import sys
 import threading
@@ -14,7 +12,7 @@ import urllib.parse
 from pathlib import Path
 from unittest import mock
 
-from nodes import free_port, free_ports
+from nodes import free_port, free_ports, is_open
 from servers import Broker, Server, require
 from web_service import serve
 from wheels import installed, made_once
@@ -44,8 +42,7 @@ class Issuer(Server):
         self.launch(["node", HERE / "issuer.cjs", str(self.port)], folder, environment={"NODE_PATH": str(modules)})
 
     def answers(self):
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
+        return is_open(self.port)
 
     def requests(self, client, status=200):
         lines = [json.loads(line) for line in self.log.read_text().split("\n")[:-1] if line.startswith("{")]
@@ -150,11 +147,6 @@ class LoginBroker(Broker):
         self.start(
             "kafka/broker.sh", port, controller, *settings, environment={"BROKER_PLUGINS": str(plugins), "JAVA_TOOL_OPTIONS": allowed}
         )
-
-    def committed(self, group, topic):
-        """Sends the request OffsetFetch, and returns the sum of the group's offsets."""
-        response = self.request(9, 1, group, struct.pack(">i", 1), topic, struct.pack(">4i", 3, 0, 1, 2))
-        return sum(max(offset, 0) for _, offset, _, _ in struct.iter_unpack(">iqhh", response[-48:]))
 
     def add_scram_user(self, name, salt, salted_password):
         """Sends the request AlterUserScramCredentials, which has only a version with compact fields."""
