@@ -75,15 +75,20 @@ class Tarball(TlsJobs, unittest.TestCase):
                     INSERT INTO t VALUES (7); SET 'execution.runtime-mode' = 'batch'; SELECT * FROM t;"""
         self.assertEqual(self.rows(script), ["+I[7]"])
 
+    def libraries(self):
+        found = list(self.root.glob("opt/lib/weir/lib*"))
+        self.assertTrue(found)
+        return found
+
     def test_no_library_reads_files_from_where_it_was_built(self):
-        for library in self.root.glob("opt/lib/weir/lib*"):
+        for library in self.libraries():
             self.assertIsNone(
                 re.search(re.escape(bytes(CONDA)) + b"/(?!include|lib/gcc|share/weir/sources)", library.read_bytes()), library
             )
 
     def test_every_library_has_its_license(self):
         listed = (self.root / "opt/share/weir/licenses/README.md").read_text()
-        for library in self.root.glob("opt/lib/weir/lib*"):
+        for library in self.libraries():
             if not library.name.startswith(("libarrow", "libparquet")):
                 [package] = re.findall(rf"(?m)^\| (\S+) .* {re.escape(library.name)}[, ]", listed)
                 self.assertTrue(any((self.root / "opt/share/weir/licenses" / package).iterdir()), package)

@@ -42,6 +42,7 @@ class Contract:
         environment = {**self.environment, "WEIR_TEST_STORE": store}
         done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False, timeout=300)
         self.assertEqual(done.returncode, 0, done.stdout.decode(errors="replace"))
+        self.assertTrue(self.proxy.requests)  # doctest also succeeds if its filter selects no case
 
     def test_the_contract_holds_through_faults(self):
         outages = self.interrupt_after(100)
