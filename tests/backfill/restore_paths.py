@@ -29,6 +29,7 @@ class RestorePaths(backfills.BackfillTest):
             text = f"""CREATE TABLE t ({case.columns}) WITH (SOURCE{case.options}); {case.definitions}
                 CREATE TABLE o{number} (k INT, total BIGINT, n BIGINT{case.key}) WITH (SINK{case.sink_options});
                 INSERT INTO o{number} {case.statement.replace("QUERY", case.query)};"""
+            # The split leaves fixed text at the even positions, and the alternatives of a choice at the odd ones.
             before = CHOICE.split(re.sub(r"\b[tdm]\b", rf"\g<0>{number}", text))
             after, edited = list(before), 1 + 2 * ((int(seed) + number) % (len(before) // 2))
             for at in range(1, len(before), 2):

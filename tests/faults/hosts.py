@@ -216,6 +216,7 @@ class HostsTest(WeirTest):
         """Waits until each job has completed a checkpoint that began after this call, which the second new one has.
 
         Returns the seconds until all had their first new checkpoint, and until all had their second."""
+        # For each job, when each checkpoint id was first seen. The first entry is not new: it is the state at the first poll.
         began, seen = time.monotonic(), {job: {} for job in jobs}
 
         def have_progressed():

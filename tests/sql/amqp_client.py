@@ -41,6 +41,7 @@ class AmqpClient:
         self.socket.sendall(struct.pack(">BH", kind, self.channel) + long(payload) + b"\xce")
 
     def receive(self):
+        """Returns the payload of the next frame: type (1 byte), channel (2), size (4), payload, end marker (1)."""
         return self.input.read(int.from_bytes(self.input.read(7)[3:]) + 1)[:-1]
 
     def method(self, group, number, arguments):
@@ -68,5 +69,5 @@ class AmqpClient:
             self.frame(HEADER, struct.pack(">HHQ", BASIC, 0, len(body)) + properties)
             self.frame(BODY, body)
             self.published += 1
-        while int.from_bytes(self.receive()[4:12]) < self.published:
+        while int.from_bytes(self.receive()[4:12]) < self.published:  # the delivery tag of basic.ack
             pass

@@ -75,6 +75,7 @@ class Request:
 
 def round_trips(requests: Iterable[Request]) -> int:
     """The length of the longest chain of these requests in which each began after the previous one had ended."""
+    # Interval scheduling: always taking the request that ends first gives a longest chain.
     count, free_from = 0, 0
     for ended, began in sorted((request.ended, request.began) for request in requests if request.ended is not None):
         if began > free_from:
