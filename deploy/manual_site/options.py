@@ -14,7 +14,7 @@ def option_row(option: Any, prefix: str) -> list[str]:
         notes.append("**Required.**")
     if option["default"] is not None:
         notes.append(f"Default: `'{option['default']}'`.")
-    notes += [f"Formerly `{prefix}{key}`." for key in option["older_keys"]]
+    notes += [f"Alias: `{prefix}{key}`." for key in option["older_keys"]]
     return [code(prefix + option["key"]), f"{escaped(option['description'])}<br>{' '.join(notes)}"]
 
 
