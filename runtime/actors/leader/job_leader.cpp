@@ -44,6 +44,14 @@ std::vector<std::string> runnable_bundles(const ClusterState& state) {
   return {bundles.begin(), bundles.end()};
 }
 
+/// A running job does not replace the slots of a lost node on which it has no tasks, so a claim for them would never end.
+std::vector<ClusterNodeId> slots_in_use(const LiveJob& live) {
+  std::vector<ClusterNodeId> slots = live.slots;
+  if (live.phase == JobPhase::Running)
+    std::erase_if(slots, [&](ClusterNodeId node) { return std::ranges::count(live.node_of_task, node) == 0; });
+  return slots;
+}
+
 }  // namespace
 
 bool LeaderSurroundings::may_hold_lease(ClusterNodeId node) const {
@@ -384,7 +392,7 @@ SlotClaims JobLeader::slot_claims(JobId job, const std::vector<PlacementNode>& n
     const JobRecord& other = *state().job(id);
     if (id == job || other.ended()) continue;
     if (const auto since = run->waiting_since()) claims.add_waiting(other, now() - *since);
-    else claims.add_placed(other, run->live().slots, available);
+    else claims.add_placed(other, slots_in_use(run->live()), available);
   }
   return claims;
 }

@@ -44,6 +44,8 @@ void JobRun::advance() {
     if (!job_.runs() && job_.environment.state().nodes().size() > 1) faults_.explain_restart(0, job_.live.why);
     if (!job_.runs()) return start();
     faults_.on_adopted();
+    // Until now, the job has claimed replacements for its unused slots on lost nodes.
+    if (job_.workers.size() < AttemptWorkers(job_.live.slots).size()) job_.environment.slots_are_free();
     evacuation_.copies().doubt();
     evacuation_.pursue();
     apply_wish(job_.record().wish);

@@ -222,6 +222,19 @@ TEST_CASE("a slot without tasks has no worker, and its node matters neither to t
   CHECK(bench.job().attempt == 1);
 }
 
+TEST_CASE("a running job reserves no replacement for a lost slot without tasks") {
+  Bench bench{SimulatedCluster({.protocols = kProtocols})};
+  JobSpec spec = SimulatedCluster::spec(3, 0);
+  spec.options["tasks"] = "1";
+  bench.id = bench.cluster.submit(spec);
+  bench.await_checkpoint();
+  const std::vector<ClusterNodeId> slots = bench.job().slots;
+  bench.cluster.kill(slots[1] == bench.cluster.leader() ? slots[2] : slots[1]);
+  bench.cluster.run_for(kSoon);
+  bench.submit(0, 6);  // all free slots
+  bench.await_phase("running");
+}
+
 TEST_CASE("a new leader begins the next attempt when a worker is gone, or its node") {
   for (const bool node : {false, true}) {
     CAPTURE(node);
