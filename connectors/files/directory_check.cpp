@@ -11,6 +11,7 @@
 #include <weir/base/operator_warning.hpp>
 #include <weir/connectors/input_file.hpp>
 #include <weir/dataflow/fencing_token.hpp>
+#include <weir/dataflow/lane_progress.hpp>
 #include <weir/state/annotations.hpp>
 
 namespace weir {
@@ -22,6 +23,12 @@ std::uint64_t local_inode_of(std::filesystem::path directory) {
   while (::stat(directory.c_str(), &status) != 0 && directory.has_relative_path()) directory = directory.parent_path();
   struct statfs system{};
   return ::statfs(directory.c_str(), &system) == 0 && is_network_file_system(static_cast<std::uint32_t>(system.f_type)) ? 0 : status.st_ino;
+}
+
+/// A task on a node of Weir 0.21 creates no marker. Lanes are relayed only if the cluster has no such node.
+bool all_tasks_create_markers(const OperatorContext& context) {
+  const LaneProgress* lanes = context.task_services().job().lane_progress(context.name());
+  return lanes == nullptr || lanes->may_ask();
 }
 
 }  // namespace
@@ -48,7 +55,8 @@ bool DirectoryCheck::record() {
       seen_, [&](const SeenDirectory& seen) { return seen.task % context_.parallelism() == task && seen.inode != inode; });
   seen_.assign(1, {directory_.string(), task, inode});
   const JobGeneration generation = job_generation(context_);
-  if (generation.is_known() && generation.number == context_.attempt().attempt) {  // a live change starts only some tasks
+  const bool starts_all = generation.is_known() && generation.number == context_.attempt().attempt;  // a live change starts only some
+  if (starts_all && all_tasks_create_markers(context_)) {
     if (task == 0) awaits_markers_ = true;
     else files_.open(marker_of(task), 0);
   }
