@@ -25,6 +25,16 @@ std::uint64_t local_inode_of(std::filesystem::path directory) {
   return ::statfs(directory.c_str(), &system) == 0 && is_network_file_system(static_cast<std::uint32_t>(system.f_type)) ? 0 : status.st_ino;
 }
 
+/// A standalone job creates the lock files of its sinks before it opens them, so they do not count.
+bool has_earlier_files(const std::filesystem::path& directory, AttemptId attempt) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end; entry.increment(error)) {
+    const std::string name = entry->path().filename().string();
+    if (attempt.job != 0 || !name.starts_with('.') || !name.ends_with(".lock")) return true;
+  }
+  return static_cast<bool>(error);
+}
+
 /// A task on a node of Weir 0.21 creates no marker. Lanes are relayed only if the cluster has no such node.
 bool all_tasks_create_markers(const OperatorContext& context) {
   const LaneProgress* lanes = context.task_services().job().lane_progress(context.name());
@@ -41,7 +51,7 @@ DirectoryCheck::DirectoryCheck(std::filesystem::path directory, const std::strin
       seen_(context.state().list<SeenDirectory>(annotation_name("output directory"), ChunkKind::Union)) {
   std::erase_if(seen_, [&](const SeenDirectory& seen) { return seen.path != directory_.string(); });
   if (std::ranges::count(seen_, 0U, &SeenDirectory::inode) == 0 || local_inode_of(directory_) == 0) return;
-  if (std::error_code ignored; files_.size(directory_) && !std::filesystem::is_empty(directory_, ignored)) return;
+  if (files_.size(directory_) && has_earlier_files(directory_, context.attempt())) return;
   throw PermanentFailure(directory_.string() +
                              " was on a network file system, but here it is on a local disk and has no files; mount the file system, or, "
                              "to continue on the local disk, put any file into the directory",
