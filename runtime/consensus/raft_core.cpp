@@ -70,7 +70,8 @@ void RaftCore::step(raft_event& event) {
   event.time = now_ms_;
   raft_update update{};
   check_raft(raft_step(raft_.get(), &event, &update));
-  if (raft_->current_term != term()) grants_.clear();
+  if (raft_->current_term != term() || !is_candidate()) grants_.clear();
+  if (is_candidate() && !raft_->candidate_state.in_pre_vote) grants_.insert(self_);
   log_.vote = {raft_->current_term, raft_->voted_for};
   if ((update.flags & RAFT_UPDATE_STATE) != 0) state_since_ms_ = now_ms_;
   if ((update.flags & RAFT_UPDATE_SNAPSHOT) != 0) raft_configuration_close(&update.snapshot.metadata.configuration);
@@ -169,8 +170,11 @@ bool RaftCore::on(LogMessage& message, const VoteResult& result) {
   auto& candidate = raft_->candidate_state;
   if (result.pre_vote && !candidate.in_pre_vote) return false;
   if (result.granted && !result.pre_vote && log_.vote == Vote{message.term, self_}) {
+    // A member that has won this election, possibly before a restart, must not lead again in its term: it may have lost entries that
+    // it had sent, and would give their indexes to other commands.
+    if (!grants_.contains(self_)) return false;
     // A voter with a slow disk responds after the election timeout. The next pre-vote has not changed the term, so the election resumes.
-    grants_.insert({self_, message.from});
+    grants_.insert(message.from);
     candidate.in_pre_vote = false;
     std::size_t voter = 0;
     for (const Member& member : members()) {

@@ -103,7 +103,7 @@ class RaftCore {
   StoredLog log_;
   std::unique_ptr<::raft, void (*)(::raft*)> raft_;
   Output output_;
-  std::set<std::uint64_t> grants_;  // the members that voted for this one in the current term
+  std::set<std::uint64_t> grants_;  // the votes of the undecided election that this core began in the current term
   std::uint64_t state_since_ms_ = 0;
 };
 

@@ -197,6 +197,25 @@ TEST_CASE("a vote is neither sent nor counted before it is on disk") {
   }
 }
 
+TEST_CASE("a late vote does not elect a member twice in one term") {
+  OneMember member;
+  member.start();
+  member.server->tick(3000);
+  member.hear(101, 2, VoteResult{.granted = true, .pre_vote = true});
+  member.hear(101, 2, VoteResult{.granted = true});
+  REQUIRE(member.server->leadership().standing == Standing::Elected);
+  SUBCASE("after a restart") {
+    member.server.reset();
+    member.start();
+  }
+  SUBCASE("after it has lost its quorum") { member.server->tick(9000); }
+  member.server->tick(20'000);
+  REQUIRE(member.server->status().state == LogStatus::State::Candidate);
+  member.hear(102, 2, VoteResult{.granted = true});
+  CHECK(member.server->status().state == LogStatus::State::Candidate);
+  CHECK(member.server->status().term == 2);
+}
+
 TEST_CASE("a snapshot of the own log that finds no room is taken later") {
   OneMember member(std::vector<std::uint64_t>{});
   member.state.snapshot_bytes = kLargeBytes;
