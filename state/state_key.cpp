@@ -38,7 +38,7 @@ std::optional<std::string> moved_key_element(const Schema& stored, const Schema&
   const std::size_t count = std::min(stored.fields.size(), mine.fields.size());
   for (std::size_t i = 0; i < count; ++i) {
     const auto& [name, element] = mine.fields[i];
-    const std::string path = mine.kind == Kind::Record ? "." + name : "[" + std::to_string(i) + "]";
+    std::string path = mine.kind == Kind::Record ? "." + name : "[" + std::to_string(i) + "]";
     const bool is_identified = mine.kind == Kind::Record ? name == stored.fields[i].first : mine.kind != Kind::Tuple;
     if (!is_identified && !is_later_version(stored.fields[i].second, element)) {
       for (std::size_t j = 0; j < count; ++j) {

@@ -210,7 +210,9 @@ void check_objects(ObjectContractServer& server, const auto& sink_at) {
   SUBCASE("parts roll by size and stay in their directory") { check_rolling(server, sink_at); }
   SUBCASE("compressed parts end where their checkpoint has them and are read on from any row") { check_compression(server, sink_at); }
   SUBCASE("an object that is replaced while it is half read is not continued") { check_replaced_object(server, sink_at); }
-  SUBCASE("a part that is gone with its upload is not written again if readers remove parts, except on request") { check_collected_part(server, sink_at); }
+  SUBCASE("a part that is gone with its upload is not written again if readers remove parts, except on request") {
+    check_collected_part(server, sink_at);
+  }
 }
 
 }  // namespace weir::testing

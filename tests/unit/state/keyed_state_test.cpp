@@ -395,21 +395,23 @@ TEST_CASE("a tuple key is refused if its types show that its elements have chang
     next.state.opened(parse_schema(now).or_throw());
   };
   using Edits = std::vector<std::pair<std::string, std::string>>;
-  for (const auto& edit : Edits{{"tuple{int32,int64}", "tuple{int64,int32}"},
-                                {"tuple{time,text,int32}", "tuple{int64,text,time}"},
-                                {"tuple{decimal(10,2),decimal(5,0)}", "tuple{decimal(5,0),decimal(10,2)}"},
-                                {"tuple{int32:Red=0,int32:Big=0}", "tuple{int32:Big=0,int32:Red=0}"},
-                                {"tuple{record:User{id int64},record:Shop{id int64}}", "tuple{record:Shop{id int64},record:User{id int64}}"},
-                                {"optional{tuple{bool,int64}}", "optional{tuple{int64,bool}}"},
-                                {"record:Key{a int32,b int64}", "record:Key{c int64,d int32}"}}) {
+  for (const auto& edit :
+       Edits{{"tuple{int32,int64}", "tuple{int64,int32}"},
+             {"tuple{time,text,int32}", "tuple{int64,text,time}"},
+             {"tuple{decimal(10,2),decimal(5,0)}", "tuple{decimal(5,0),decimal(10,2)}"},
+             {"tuple{int32:Red=0,int32:Big=0}", "tuple{int32:Big=0,int32:Red=0}"},
+             {"tuple{record:User{id int64},record:Shop{id int64}}", "tuple{record:Shop{id int64},record:User{id int64}}"},
+             {"optional{tuple{bool,int64}}", "optional{tuple{int64,bool}}"},
+             {"record:Key{a int32,b int64}", "record:Key{c int64,d int32}"}}) {
     CAPTURE(edit.first);
     CHECK_THROWS_WITH_AS(reopen(edit.first, edit.second), doctest::Contains("of its key has another position"), Failure);
   }
-  for (const auto& edit : Edits{{"tuple{int32,int64}", "tuple{int64,int64}"},
-                                {"tuple{int16,int32}", "tuple{int32,int64}"},
-                                {"tuple{int32,int32}", "tuple{int32:Red=0,int64}"},
-                                {"tuple{int32:Red=0,int32:Red=0}", "tuple{int32:Red=0|Blue=1,int32:Red=0|Blue=1}"},
-                                {"tuple{record:User{id int64},record:Shop{id int64}}", "tuple{record:Buyer{id int64},record:Shop{id int64}}"}}) {
+  for (const auto& edit :
+       Edits{{"tuple{int32,int64}", "tuple{int64,int64}"},
+             {"tuple{int16,int32}", "tuple{int32,int64}"},
+             {"tuple{int32,int32}", "tuple{int32:Red=0,int64}"},
+             {"tuple{int32:Red=0,int32:Red=0}", "tuple{int32:Red=0|Blue=1,int32:Red=0|Blue=1}"},
+             {"tuple{record:User{id int64},record:Shop{id int64}}", "tuple{record:Buyer{id int64},record:Shop{id int64}}"}}) {
     CAPTURE(edit.first);
     CHECK_NOTHROW(reopen(edit.first, edit.second));
   }
