@@ -85,7 +85,8 @@ class FromSpark(LakeReadingTest):
 
 class InStores(LakeReadingTest):
     def check(self, store):
-        self.write("given", {"id": range(40_000), "b": [self.chance.randbytes(50) for _ in range(40_000)]})
+        """The large file has 10 MB, because a file of up to 4 MiB is fetched with one request."""
+        self.write("given", {"id": range(40_000), "b": [self.chance.randbytes(250) for _ in range(40_000)]})
         columns = "id BIGINT, b BYTES"
         for options in ("'connector' = 'delta', 'table-path'", "'connector' = 'iceberg', 'catalog-type' = 'hadoop', 'warehouse'"):
             self.options = options + store.options("lake").partition(" ")[2]
