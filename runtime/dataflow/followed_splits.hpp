@@ -25,7 +25,7 @@ struct FoundSplit {
   /// Decides which task reads a split that has an inode; empty: the inode does. It is the same for all tasks, and lasts when the split is
   /// renamed or another one takes its name.
   std::string first_name = {};
-  std::int64_t born_ns = 0;  // tells it from an earlier one with that inode; 0 where that is not known
+  std::int64_t born_ns = 0;      // tells it from an earlier one with that inode; 0 where that is not known
   std::int64_t modified_ns = 0;  // unlike the version, it stays when the file is renamed; 0 where it is not known
 };
 
