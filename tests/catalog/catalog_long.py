@@ -11,12 +11,12 @@ from unittest import mock
 
 import harness
 from catalogs import BY_REST, BY_SHOP, CatalogTest
+from harness import workers_of
 from nodes import free_addresses
 from run import SECONDS
 from tokens import TICKS
 from udf_cases import build_jar
 from wheels import python_environment
-from worker_processes import workers_of
 
 OWN = "WITH ('dataflow' = 'own')"
 PREVIOUS = os.environ.get("WEIR_PREVIOUS")

@@ -10,11 +10,11 @@ import unittest
 from pathlib import Path
 
 from catalogs import CatalogTest
+from harness import text_unless_gone, workers_of
 from run import SECONDS
 from servers import PASSWORD, Broker, Database
 from tokens import ADMIN_TOKEN
 from view_graphs import TRANSACTION, common_table_expressions, create_tables, random_query, union_of
-from worker_processes import read, workers_of
 
 AS_OF = """
     branches AS (SELECT bid, coalesce(sum(delta), 0)::int AS bbalance
@@ -132,7 +132,8 @@ class Cost(Pgbench):
         """Returns the processor time of the node and its worker for 3,000 transactions, and the worker's resident memory."""
 
         def seconds():
-            fields = [read(Path(f"/proc/{pid}/stat")).rpartition(")")[2].split() for pid in [self.nodes[0].pid, *workers_of(*self.nodes)]]
+            pids = [self.nodes[0].pid, *workers_of(*self.nodes)]
+            fields = [text_unless_gone(Path(f"/proc/{pid}/stat")).rpartition(")")[2].split() for pid in pids]
             return sum(int(one[11]) + int(one[12]) for one in fields) / os.sysconf("SC_CLK_TCK")
 
         def transactions():
@@ -142,7 +143,8 @@ class Cost(Pgbench):
         while transactions() < first + 3000:
             time.sleep(0.5)  # it measures, and waits for nothing
         [worker] = workers_of(*self.nodes)
-        memory = next(int(line.split()[1]) for line in read(Path(f"/proc/{worker}/status")).splitlines() if line.startswith("RssAnon"))
+        status = Path(f"/proc/{worker}/status").read_text()
+        memory = next(int(line.split()[1]) for line in status.splitlines() if line.startswith("RssAnon"))
         return round(seconds() - before, 2), memory >> 10
 
     def test_stored_views_cost_what_a_script_costs(self):

@@ -10,22 +10,17 @@ import subprocess
 import unittest
 from collections import Counter
 from datetime import datetime, timedelta
-from pathlib import Path
 
 import every_state
 import written_rows
 from effort import effort, long_only
-from harness import WeirTest, is_sanitized, printed_by, worker_memory
+from harness import WeirTest, is_sanitized, printed_by, worker_memory, workers_of
 from mounts import enter_mount_namespace
 from nodes import ClusterTest, free_addresses
 from run import ON_DISK
 from shop import FILTERED, STATE, TOTALS, ShopTest
 
 RESUMED = ["--state-dir", "state", "--checkpoint-interval", "50ms", "--resume"]
-
-
-def workers_of(node):
-    return [int(pid) for task in Path(f"/proc/{node.pid}/task").iterdir() for pid in (task / "children").read_text().split()]
 
 
 class OneProcess(ShopTest):
@@ -234,7 +229,7 @@ class Cluster(ClusterTest):
         self.wait_until(lambda: list(self.folder.glob("n*/jobs/1/scratch/*.copy")), "a copy of a store")
 
         self.sell()
-        os.kill(next(pid for node in self.nodes for pid in workers_of(node)), signal.SIGKILL)
+        os.kill(workers_of(*self.nodes)[0], signal.SIGKILL)
         self.step()
 
         for tasks in "4", "2":

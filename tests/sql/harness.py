@@ -53,6 +53,11 @@ def children_of(pid):
     return [int(child) for file in Path(f"/proc/{pid}/task").glob("*/children") for child in text_unless_gone(file).split()]
 
 
+def workers_of(*nodes):
+    """Returns their process ids."""
+    return [pid for node in nodes for pid in children_of(node.pid) if "--job" in text_unless_gone(Path(f"/proc/{pid}/cmdline"))]
+
+
 def kill_processes(pids):
     """Returns the number of processes that still existed."""
     killed = 0
