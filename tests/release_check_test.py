@@ -63,6 +63,13 @@ class ReleaseCheck(unittest.TestCase):
     def test_a_filtered_part_is_incomplete(self):
         self.assertEqual(self.check("a$"), (["a"], "incomplete"))
 
+    def test_two_runs_of_a_part_keep_the_results_of_each_other(self):
+        self.check("nothing")
+        earlier = self.results
+        self.check("ab")
+        earlier.record("a", "passed")
+        self.assertEqual(self.check(), ([], "passed"))
+
     def test_results_of_other_sources_count_only_on_request(self):
         self.check()
         self.assertEqual(self.check(version="2", keep_passed=True), ([], "passed"))

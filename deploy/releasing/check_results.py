@@ -1,7 +1,9 @@
 """The recorded results of the release check, and their table."""
 
+import fcntl
 import json
 from collections import Counter
+from collections.abc import Callable
 from pathlib import Path
 from typing import Literal, NamedTuple
 
@@ -15,13 +17,16 @@ class Result(NamedTuple):
 
 
 class Results:
-    """Of one part, by the name of the check. Every change replaces the file atomically, so the process may be killed at any time."""
+    """Of one part, by the name of the check. The process may be killed at any time, and others may record results of the same part."""
 
     def __init__(self, folder: Path, version: str, *, keep_passed: bool = False) -> None:
         self.folder, self.version, self.keep_passed = folder, version, keep_passed
         self.file, self.log = folder / "results.json", folder / "log"
+        self.checks = self.load()
+
+    def load(self) -> dict[str, Result]:
         stored = json.loads(self.file.read_text()) if self.file.exists() else {}
-        self.checks = {name: Result(*values) for name, values in stored.items()}
+        return {name: Result(*values) for name, values in stored.items()}
 
     def status(self, name: str) -> Status:
         result = self.checks[name]
@@ -35,19 +40,20 @@ class Results:
 
     def expect(self, names: list[str]) -> None:
         """The part consists of exactly these checks."""
-        self.checks = {name: self.checks.get(name, Result()) for name in names}
-        self.save()
+        self.update(lambda stored: {name: stored.get(name, Result()) for name in names})
 
     def record(self, name: str, status: Status, seconds: float = 0) -> None:
-        self.checks[name] = Result(status, seconds, self.version)
-        self.save()
+        self.update(lambda stored: stored | {name: Result(status, seconds, self.version)})
         print(f"{self.folder.name}: {name}: {status} after {seconds:.0f} s", flush=True)
 
-    def save(self) -> None:
+    def update(self, change: Callable[[dict[str, Result]], dict[str, Result]]) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)
-        scratch = self.file.with_suffix(".new")
-        scratch.write_text(json.dumps(self.checks))
-        scratch.replace(self.file)
+        with self.file.with_suffix(".lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.checks = change(self.load())
+            scratch = self.file.with_suffix(".new")
+            scratch.write_text(json.dumps(self.checks))
+            scratch.replace(self.file)
 
 
 def table(parts: list[Results]) -> str:
