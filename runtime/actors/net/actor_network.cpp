@@ -1,100 +1,20 @@
 #include <weir/actors/actor_network.hpp>
 
-#include <atomic>
 #include <chrono>
 #include <future>
 #include <set>
 
-#include <sys/epoll.h>
-
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 #include <caf/io/basp_broker.hpp>
-#include <caf/io/network/default_multiplexer.hpp>
-#include <caf/io/network/stream.hpp>
 
+#include <weir/actors/peer_scribe.hpp>
 #include <weir/base/confinement.hpp>
 
 namespace weir {
 namespace {
 
-namespace network = caf::io::network;
-
 constexpr std::chrono::seconds kIntroduction(5);  // for the actor at the other end of a new connection
-
-/// CAF's view of a connection's bytes.
-class PeerSocket final : public network::stream {
- public:
-  PeerSocket(network::default_multiplexer& multiplexer, PeerConnection connection)
-      : stream(multiplexer, connection.take_socket()), connection_(std::move(connection)) {}
-
-  void handle_event(network::operation operation) override {
-    handle_event_impl(operation, *this);
-    // Of what the greeting took off the socket, that tells nothing. CAF begins to write as soon as it begins to read.
-    const bool is_read = (eventbf() & EPOLLIN) != 0;
-    if (operation == network::operation::write && is_read && connection_.held() > 0) handle_event_impl(network::operation::read, *this);
-  }
-
-  // What CAF wants of a policy.
-  network::rw_state read_some(std::size_t& result, network::native_socket, void* bytes, std::size_t most) {
-    return state(result, connection_.read(static_cast<char*>(bytes), most));
-  }
-  network::rw_state write_some(std::size_t& result, network::native_socket, const void* bytes, std::size_t size) {
-    return state(result, connection_.write(static_cast<const char*>(bytes), size));
-  }
-  bool must_read_more(network::native_socket, std::size_t wanted) const { return connection_.held() >= wanted; }
-
- private:
-  static network::rw_state state(std::size_t& result, std::optional<std::size_t> count) {
-    result = count.value_or(0);
-    return count ? network::rw_state::success : network::rw_state::failure;
-  }
-
-  PeerConnection connection_;
-};
-
-/// CAF knows connections by numbers. Those of sockets are used again, while it may still be busy with what came by the one before.
-caf::io::connection_handle next_handle() {
-  static std::atomic<std::int64_t> last = 0;
-  return caf::io::connection_handle::from_int(++last);
-}
-
-class PeerScribe final : public caf::io::scribe {
- public:
-  PeerScribe(network::default_multiplexer& multiplexer, PeerConnection connection)
-      : scribe(next_handle()), socket_(multiplexer, std::move(connection)) {}
-
-  void configure_read(caf::io::receive_policy::config config) override {
-    socket_.configure_read(config);
-    if (!std::exchange(launched_, true)) socket_.start(this);
-  }
-  void ack_writes(bool enable) override { socket_.ack_writes(enable); }
-  std::vector<char>& wr_buf() override { return socket_.wr_buf(); }
-  std::vector<char>& rd_buf() override { return socket_.rd_buf(); }
-  void graceful_shutdown() override {
-    socket_.graceful_shutdown();
-    detach(&socket_.backend(), false);
-  }
-  void flush() override { socket_.flush(this); }
-  std::string addr() const override {
-    const auto address = network::remote_addr_of_fd(socket_.fd());
-    return address ? *address : "";
-  }
-  std::uint16_t port() const override {
-    const auto port = network::remote_port_of_fd(socket_.fd());
-    return port ? *port : 0;
-  }
-  void add_to_loop() override { socket_.activate(this); }
-  void remove_from_loop() override { socket_.passivate(); }
-
- private:
-  bool launched_ = false;
-  PeerSocket socket_;
-};
-
-caf::io::scribe_ptr scribe_for(caf::actor_system& system, PeerConnection connection) {
-  return caf::make_counted<PeerScribe>(static_cast<network::default_multiplexer&>(system.middleman().backend()), std::move(connection));
-}
 
 std::unique_ptr<TlsIdentity> identity_for(const ActorProcessOptions& options, TlsIdentity::Warn warn) {
   if (options.encryption() == Encryption::Off) {

@@ -4,9 +4,12 @@
 #include <array>
 #include <atomic>
 #include <filesystem>
+#include <future>
+#include <thread>
 #include <vector>
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <doctest/doctest.h>
@@ -85,6 +88,49 @@ class SilentHost {
   std::vector<Descriptor> waiting_;
 };
 
+/// Forwards one connection to a port. Each side can be closed without the other side learning of it.
+class Relay {
+ public:
+  explicit Relay(std::uint16_t target) : target_(target), forward_([this] { serve(); }) {}
+  ~Relay() {
+    ::shutdown(listening_.get(), SHUT_RDWR);
+    close_caller();
+    close_server();
+  }
+  std::uint16_t port() const { return port_of(listening_); }
+  void close_caller() const { ::shutdown(sockets_.get()[0].get(), SHUT_RDWR); }
+  void close_server() const { ::shutdown(sockets_.get()[1].get(), SHUT_RDWR); }
+
+ private:
+  static void copy_bytes(const Descriptor& from, const Descriptor& to) {
+    std::array<char, 4096> bytes{};
+    for (ssize_t count = 0; (count = ::recv(from.get(), bytes.data(), bytes.size(), 0)) > 0;)
+      ::send(to.get(), bytes.data(), static_cast<std::size_t>(count), MSG_NOSIGNAL);
+  }
+
+  void serve() {
+    pollfd call{listening_.get(), POLLIN, 0};
+    ::poll(&call, 1, -1);
+    connected_.set_value({Descriptor(::accept(listening_.get(), nullptr, nullptr)), socket_to(target_)});
+    const auto& sockets = sockets_.get();
+    ::fcntl(sockets[1].get(), F_SETFL, 0);  // blocking
+    const std::jthread backward([&sockets] { copy_bytes(sockets[1], sockets[0]); });
+    copy_bytes(sockets[0], sockets[1]);
+  }
+
+  std::uint16_t target_;
+  Descriptor listening_ = listening_socket({"127.0.0.1", 0}).or_throw();
+  std::promise<std::array<Descriptor, 2>> connected_;  // the caller's side and the server's
+  std::shared_future<std::array<Descriptor, 2>> sockets_ = connected_.get_future();
+  std::jthread forward_;
+};
+
+bool receives_down(const caf::scoped_actor& observer) {
+  bool is_down = false;
+  observer->receive([&](const caf::down_msg&) { is_down = true; }, caf::after(kPatience) >> [] {});
+  return is_down;
+}
+
 }  // namespace
 
 TEST_CASE("the end of one connection is nothing to the others") {
@@ -122,6 +168,33 @@ TEST_CASE("processes that call each other, and again, stay connected") {
     CHECK(other.reaches(back));
     CHECK(one.reaches(there));
   }
+}
+
+TEST_CASE("the loss of a connection is reported even if the peer has already replaced it") {
+  ActorProcessOptions options;
+  options.connection_timeout = 10 * kPatience;
+  Peer server(options);
+  Peer caller(options);
+  const std::uint16_t port = server.listen();
+  const std::string at_caller = at(caller.listen());
+  const Relay relay(port);
+  const caf::scoped_actor in_caller(caller.system);
+  const caf::scoped_actor in_server(server.system);
+  const caf::actor first = caller.network.connect(at(relay.port())).or_throw();
+  REQUIRE(caller.reaches(first));
+  in_caller->monitor(first);
+  in_server->monitor(server.network.connect(at_caller).or_throw());
+
+  relay.close_caller();
+  REQUIRE(receives_down(in_caller));
+  const caf::actor second = caller.network.connect(at(port)).or_throw();
+  REQUIRE(caller.reaches(second));
+  in_caller->monitor(second);
+
+  relay.close_server();
+  REQUIRE(receives_down(in_server));
+  REQUIRE(receives_down(in_caller));
+  CHECK(caller.reaches(caller.network.connect(at(port)).or_throw()));
 }
 
 TEST_CASE("whoever connects and says nothing is hung up on") {
