@@ -167,7 +167,7 @@ class Google(IdentityTest):
     def test_a_job_waits_for_an_expired_token_to_be_replaced_in_its_file(self):
         self.valid.append("old")
         job = self.watch({"gcs.oauth2.token.from-file": self.file("token", "old"), "gcs.user-project": "payer"})
-        self.wait_for(job, self.accepted_tokens, "a listing")
+        self.wait_for(job, lambda: len(self.store.requests) > 2, "the first poll")  # a refusal of the two before it fails the start
         self.valid[:] = ["new"]
         self.wait_for(job, lambda: any(request.status == 401 for request in self.store.requests), "a refusal")
         (self.folder / self.file("next", "new")).rename(self.folder / "token")
@@ -225,7 +225,7 @@ class Azure(IdentityTest):
         self.environment.update(AZURE_TENANT_ID="t", AZURE_CLIENT_ID="c", AZURE_AUTHORITY_HOST=self.issuer.url + "/")
         self.environment["AZURE_FEDERATED_TOKEN_FILE"] = self.file("token", "first")
         job = self.watch()
-        self.wait_for(job, self.accepted_tokens, "a listing")
+        self.wait_for(job, lambda: len(self.store.requests) > 2, "the first poll")  # a refusal of the two before it fails the start
         (self.folder / self.file("next", "second")).rename(self.folder / "token")
         self.wait_for(job, lambda: self.grants[-1]["client_assertion"] == "second", "the new assertion")
         self.assertEqual(self.grants[0]["client_assertion_type"], "urn:ietf:params:oauth:client-assertion-type:jwt-bearer")
