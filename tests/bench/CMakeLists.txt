@@ -20,8 +20,6 @@ set_target_properties(overloaded overloaded_bundle PROPERTIES EXCLUDE_FROM_ALL T
 # A program of peers.py.
 weir_add_job(plain_nexmark feeds/plain_nexmark.cpp)
 set_target_properties(plain_nexmark plain_nexmark_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
-add_executable(string_loop EXCLUDE_FROM_ALL feeds/string_loop.cpp)  # what its strings cost by themselves
-target_link_libraries(string_loop PRIVATE Weir::weir)
 
 # The job of patterns/patterns.py.
 weir_add_job(pattern_speed patterns/pattern_speed.cpp)

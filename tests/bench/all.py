@@ -3,7 +3,7 @@
 
 The result of each section is stored in tests/bench/results, with the commit, the build, the machine and the other load. A section is
 skipped if it has a result for the same code and number of rounds, so the same command continues an interrupted run. Changes to
-tests/bench or to Markdown files do not count as other code; use --again after changing a benchmark.
+tests, CI or Markdown files do not count as other code; use --again after changing a benchmark.
 
 Needs a JDK 17 or later, Maven, cargo, micromamba and 25 GB of disk. The section `disk` occupies nearly all memory and needs a machine
 without swap space. The times below are estimates for two cores and three rounds. They exclude building Weir and the other engines and

@@ -23,7 +23,7 @@ def commit() -> str:
 
 def code_changed_since(revision: str) -> list[str]:
     """The files that can affect Weir's speed and differ from that revision, including uncommitted changes."""
-    return git("diff", "--name-only", revision, "--", ".", ":!tests/bench", ":!*.md")
+    return git("diff", "--name-only", revision, "--", ".", ":!tests", ":!.ci", ":!*.md")
 
 
 def profile_of(build: Path) -> str:
