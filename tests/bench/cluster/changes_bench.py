@@ -13,6 +13,7 @@ Build the targets weir and hot_items_bundle first, or large_state_bundle. For st
 """
 import argparse
 import bisect
+import contextlib
 import json
 import math
 import sys
@@ -37,7 +38,7 @@ class Latencies(Progress):
         super().__init__()
 
     def _read(self, connection):
-        with connection.makefile("rb") as lines:
+        with connection.makefile("rb") as lines, contextlib.suppress(ConnectionResetError):  # a worker was killed
             for line in lines:
                 row, now = json.loads(line), time.time() - self.start
                 number = row["number"]

@@ -52,7 +52,9 @@ def updates(plan: Plan) -> list[Command]:
 
 
 def parallelism(plan: Plan) -> list[Command]:
-    return [plan.with_rounds("scaling.py --only parallelism", "--parallelism 8 128 512", "--parallelism 8 --records 100000")]
+    """With fewer records, the variation of Flink's startup at parallelism 128 exceeds the time for the records."""
+    full = "--parallelism 8 128 512 --records 20000000"
+    return [plan.with_rounds("scaling.py --only parallelism", full, "--parallelism 8 --records 100000")]
 
 
 def latency(plan: Plan) -> list[Command]:
