@@ -140,6 +140,7 @@ def run_flink(line, measured):
     jars = ":".join(map(str, line.flink.glob("*.jar")))
     subprocess.run(["javac", "-proc:none", "-cp", jars, "-d", line.directory, HERE / "Accounts.java"], check=True)
     java = ["java", "--add-opens=java.base/java.util=ALL-UNNAMED", "-XX:+UseParallelGC", "-Xmx384m", "-cp", f"{line.directory}:{jars}"]
+    java += ["-Dorg.slf4j.simpleLogger.defaultLogLevel=error", f"-Djava.io.tmpdir={line.directory}"]  # a killed Flink leaves its files
     process = start([*java, "Accounts", line.keys, line.updates, measured + 1, line.bytes, line.directory, line.state_mib], line)
     report("Flink", marks_of(process, measured), line)
     process.kill()
