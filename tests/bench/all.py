@@ -89,7 +89,7 @@ def main() -> None:
     failed = [] if options.report else measure(options, prepare(options, folder))
     if options.trial:
         shutil.copy(options.page, folder / "README.md")
-    for notice in page.write(folder):
+    for notice in page.write(folder, None if options.trial else ROOT / "README.md"):
         print(notice)
     if failed:
         raise Failure(f"these sections failed: {' '.join(failed)}")

@@ -7,6 +7,8 @@ from pathlib import Path
 
 from peers import ROOT, Failure, call
 
+CODE = [".", ":!tests", ":!.ci", ":!*.md"]  # the files that can affect Weir's speed
+
 
 def first_match(file: Path, pattern: str) -> str:
     found = re.search(pattern, file.read_text(), re.MULTILINE)
@@ -22,8 +24,13 @@ def commit() -> str:
 
 
 def code_changed_since(revision: str) -> list[str]:
-    """The files that can affect Weir's speed and differ from that revision, including uncommitted changes."""
-    return git("diff", "--name-only", revision, "--", ".", ":!tests", ":!.ci", ":!*.md")
+    """Includes uncommitted changes."""
+    return git("diff", "--name-only", revision, "--", *CODE)
+
+
+def last_code_change(revision: str) -> str:
+    """The earliest commit that has the same code as the revision, so that results can be committed between two sections."""
+    return git("rev-list", "--max-count=1", revision, "--", *CODE)[0]
 
 
 def profile_of(build: Path) -> str:

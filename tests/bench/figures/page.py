@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from figures import results
+from figures import conditions, results
 from figures.charts import CHARTS
 from figures.figure import span
 from figures.results import Result
@@ -14,11 +14,12 @@ BUSY_CORES = 0.15  # more other load than kernel threads explain
 
 
 def conditions_of(stored: dict[str, Result]) -> str:
-    """One paragraph, unless the sections were measured with different builds or machines."""
+    """One paragraph, unless the sections were measured with different code or machines."""
     groups: dict[str, dict[str, Result]] = {}
     for name, result in stored.items():
         versions = ", ".join(f"{program} {version}" for program, version in result.versions.items())
-        setup = f"the {result.profile} build of commit {result.commit[:8]}, on {result.machine}. The versions were {versions}"
+        commit = conditions.last_code_change(result.commit)[:8]
+        setup = f"the {result.profile} build of the code of commit {commit}, on {result.machine}.\nThe versions were {versions}"
         groups.setdefault(f"{setup}. The number of rounds was {result.rounds}", {})[name] = result
     paragraphs = []
     for setup, group in groups.items():
@@ -31,8 +32,22 @@ def conditions_of(stored: dict[str, Result]) -> str:
     return "\n".join(paragraphs)
 
 
-def write(folder: Path) -> list[str]:
-    """Returns notices about results that are missing, doubtful or have no place on the page."""
+def fill(page: Path, blocks: dict[str, str]) -> str:
+    """Returns a notice of what was written."""
+    text, unplaced = page.read_text(), []
+    for name, block in blocks.items():
+        before, begin, rest = text.partition(f"<!-- {name} -->\n")
+        _, end, after = rest.partition(f"<!-- /{name} -->\n")
+        if end:
+            text = before + begin + block + end + after
+        else:
+            unplaced.append(name)
+    page.write_text(text)
+    return f"{page} has no markers for: {' '.join(unplaced)}; add them and use --report" if unplaced else f"wrote {page}"
+
+
+def write(folder: Path, readme: Path | None) -> list[str]:
+    """The project's README repeats the summary. Returns notices about results that are missing, doubtful or have no place on the page."""
     stored = {name: result for name in SECTIONS if (result := results.load(folder, name))}
     notices = [f"{name}: other processes used {each.other_cores} cores" for name, each in stored.items() if each.other_cores > BUSY_CORES]
     if missing := [name for name in SECTIONS if name not in stored]:
@@ -43,13 +58,7 @@ def write(folder: Path) -> list[str]:
     for name in CHARTS.keys() & stored.keys():
         (folder / f"{name}.svg").write_text(CHARTS[name](stored[name].samples))
     page = folder / "README.md"
-    text, unplaced = page.read_text(), []
-    for name, block in blocks.items():
-        before, begin, rest = text.partition(f"<!-- {name} -->\n")
-        _, end, after = rest.partition(f"<!-- /{name} -->\n")
-        if end:
-            text = before + begin + block + end + after
-        else:
-            unplaced.append(name)
-    page.write_text(text)
-    return [*notices, f"{page} has no markers for: {' '.join(unplaced)}; add them and use --report" if unplaced else f"wrote {page}"]
+    notices.append(fill(page, blocks))
+    if readme:
+        notices.append(fill(readme, {"summary": blocks["summary"].replace("](#", f"]({page.relative_to(readme.parent)}#")}))
+    return notices
