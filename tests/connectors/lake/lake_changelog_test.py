@@ -17,8 +17,9 @@ SLOWLY = "SET 'weir.source.rows-per-second' = '300'; SET 'weir.whole-transaction
 
 
 def log_of(columns):
+    """Gets one file for each checkpoint, so that a reader sees all of its rows at once."""
     options = "'connector' = 'filesystem', 'path' = 'log', 'format' = 'debezium-json', 'sink.parallelism' = '1'"
-    return f"CREATE TABLE log ({columns}) WITH ({options}, 'sink.rolling-policy.rollover-interval' = '1ms');"
+    return f"CREATE TABLE log ({columns}) WITH ({options}, 'auto-compaction' = 'true');"
 
 
 def logged(folder):
