@@ -100,7 +100,7 @@ class CaptureTest(ScriptTest):
         return f"""SET 'weir.whole-transactions' = 'false'; {table}
             CREATE TABLE audit (kind STRING, {declared})
             WITH ('connector' = 'filesystem', 'path' = 'audit', 'format' = 'json', 'sink.parallelism' = '1',
-                  'sink.rolling-policy.rollover-interval' = '1 ms');
+                  'auto-compaction' = 'true');
             INSERT INTO audit SELECT * FROM t;"""
 
     def audited_changes(self):
