@@ -30,7 +30,10 @@ def code_changed_since(revision: str) -> list[str]:
 
 def last_code_change(revision: str) -> str:
     """The earliest commit that has the same code as the revision, so that results can be committed between two sections."""
-    return git("rev-list", "--max-count=1", revision, "--", *CODE)[0]
+    try:
+        return git("rev-list", "--max-count=1", revision, "--", *CODE)[0]
+    except Failure:  # this clone lacks the commit
+        return revision
 
 
 def profile_of(build: Path) -> str:
