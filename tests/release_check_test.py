@@ -1,6 +1,7 @@
 """The release check records, resumes and reports correctly. A real ctest runs a few shell commands as its tests."""
 
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -10,7 +11,8 @@ from pathlib import Path
 from unittest import mock
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "deploy"))
-from releasing.check_results import Results, table
+from releasing.check_parts import RESULTS, source_version
+from releasing.check_results import Results, Version, table
 from releasing.check_runner import Part, run_part
 
 # It takes the options that the release check passes to deploy/test.
@@ -18,6 +20,7 @@ TEST_COMMAND = """
 [[ $1 != --list ]] || exec ctest --show-only
 [[ ! -e broken_build ]] && ctest --verbose --tests-regex "$3"
 """
+VERSION = Version("product", "rest")
 
 
 class ReleaseCheck(unittest.TestCase):
@@ -32,10 +35,13 @@ class ReleaseCheck(unittest.TestCase):
         lines.append(f"set_tests_properties({' '.join(scripts)} PROPERTIES SKIP_RETURN_CODE 77)")
         (self.folder / "CTestTestfile.cmake").write_text("\n".join(lines))
 
-    def check(self, selection="", version="1", **options):
+    def load(self, version=VERSION, **options):
+        return Results(self.folder / "results/part.tsv", self.folder / "part", version, **options)
+
+    def check(self, selection="", **options):
         """Returns what has run, and the outcome."""
         (self.folder / "ran").write_text("")
-        self.results = Results(self.folder / "part", version, **options)
+        self.results = self.load(**options)
         run_part(self.part, self.results, re.compile(selection))
         return sorted((self.folder / "ran").read_text().split()), self.results.outcome()
 
@@ -56,7 +62,7 @@ class ReleaseCheck(unittest.TestCase):
 
         with mock.patch.object(Results, "record", record_and_stop), self.assertRaises(InterruptedError):
             self.check()
-        self.assertEqual(Results(self.folder / "part", "1").outcome(), "incomplete")
+        self.assertEqual(self.load().outcome(), "incomplete")
         ran, outcome = self.check()
         self.assertEqual((set(ran), outcome), ({"ab"}, "passed"))
 
@@ -72,9 +78,16 @@ class ReleaseCheck(unittest.TestCase):
 
     def test_results_of_other_sources_count_only_on_request(self):
         self.check()
-        self.assertEqual(self.check(version="2", keep_passed=True), ([], "passed"))
-        self.assertIn("2 passed on earlier sources", table([self.results]))
-        self.assertEqual(self.check(version="2"), (["a", "ab"], "passed"))
+        for version, subject in (Version("product", "new"), "the tests or the documentation"), (Version("new", "new"), "the product"):
+            self.assertEqual(self.check(version=version, keep_passed=True), ([], "passed"))
+            self.assertIn(f"2 passed before a change to {subject}\n", table([self.results]))
+            self.assertEqual(self.check(version=version), (["a", "ab"], "passed"))
+
+    def test_another_machine_needs_only_the_file_of_results(self):
+        self.check("a$")
+        self.assertRegex(self.results.file.read_text(), r"^a\tpassed\t\d+\tproduct\trest\nab\n$")
+        shutil.rmtree(self.results.folder)
+        self.assertEqual(self.check(), (["ab"], "passed"))
 
     def test_a_failed_build_fails_the_part_until_it_is_repaired(self):
         (self.folder / "broken_build").touch()
@@ -93,6 +106,26 @@ class ReleaseCheck(unittest.TestCase):
         (self.folder / "repaired").touch()
         self.assertEqual(self.check(), (["last", "prepare"], "passed"))
         self.assertEqual(self.check(), ([], "passed"))
+
+
+class SourceVersion(unittest.TestCase):
+    def test_a_file_changes_the_digest_of_its_kind_and_results_change_none(self):
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["git", "init", "--quiet"], cwd=root, check=True)
+        for name, changed in {
+            "runtime/a.cpp": ["product"],
+            "deploy/releasing/archives.py": ["product"],
+            "runtime/README.md": ["rest"],
+            "tests/a.cpp": ["rest"],
+            f"{RESULTS}/long.tsv": [],
+        }.items():
+            (root / name).parent.mkdir(parents=True, exist_ok=True)
+            (root / name).write_text("added")
+            subprocess.run(["git", "add", name], cwd=root, check=True)
+            before = source_version(root)
+            (root / name).write_text("edited")
+            after = source_version(root)
+            self.assertEqual([kind for kind in Version._fields if getattr(before, kind) != getattr(after, kind)], changed, name)
 
 
 class Sanitizers(unittest.TestCase):

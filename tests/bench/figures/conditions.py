@@ -7,7 +7,8 @@ from pathlib import Path
 
 from peers import ROOT, Failure, call
 
-CODE = [".", ":!tests", ":!.ci", ":!*.md"]  # the files that can affect Weir's speed
+# The files that can affect Weir's speed.
+CODE = [".", ":!tests", ":!.ci", ":!*.md", ":!deploy/bare", ":!deploy/release-check", ":!deploy/releasing"]
 
 
 def first_match(file: Path, pattern: str) -> str:
