@@ -28,4 +28,9 @@ inline std::string unfollowed_rename_warning(const std::string& from, const std:
   return "table '" + from + "' was renamed to '" + to + "' while the mirror did not follow it; any copy in the target keeps the old name";
 }
 
+/// For the same reason, it cannot drop its copy.
+inline std::string unfollowed_drop_warning(const std::string& table) {
+  return "table '" + table + "' was dropped while the mirror did not follow it; any copy stays in the target until you drop it";
+}
+
 }  // namespace weir::databases

@@ -260,6 +260,7 @@ bool ScanPolicy::on_drop(TrackedTable& table) {
       if (!leave_name(table.name, scan, progress, "was dropped")) ended.insert(name);
       continue;
     }
+    if (progress.is_suspended()) warn(session_.capture.name, databases::unfollowed_drop_warning(table.name.text()));
     if (!progress.definition.empty()) drop_unkept(table.name, scan, progress);
     if (scan.is_mirror || !(has_shadow_copy(table.name) || progress.has_stale_rows)) ended.insert(name);
   }

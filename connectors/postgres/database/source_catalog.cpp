@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/text.hpp>
 #include <weir/postgres/source_types.hpp>
 
 namespace weir::postgres {
@@ -79,6 +80,19 @@ std::string capture_fault(const SourceTable& table) {
   return {};
 }
 
+/// pg_publication_tables does not keep to the snapshot, so a table that was dropped after the snapshot looks unpublished. It would be held
+/// for that instead of dropped. Call this outside of the snapshot's transaction.
+void remove_dropped(Connection& server, SourceTables& tables) {
+  std::vector<std::string> unready;
+  for (const auto& [number, table] : tables) {
+    if (!table->is_ready()) unready.push_back(std::to_string(number));
+  }
+  if (unready.empty()) return;
+  for (const Tuple& dropped : server.run("SELECT id FROM unnest('{" + joined(unready, ",") +
+                                         "}'::oid[]) id WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = id)"))
+    tables.erase(static_cast<std::uint32_t>(std::stoul(dropped.at(0).value_or("0"))));
+}
+
 }  // namespace
 
 const databases::ColumnType& SourceCatalog::type_of(Connection& server, std::uint64_t logged_type) {
@@ -129,6 +143,7 @@ SourceTables SourceCatalog::read(Connection& server, const std::string& conditio
   server.run("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
   SourceTables tables = read_in_snapshot(server, condition);
   server.run("COMMIT");
+  remove_dropped(server, tables);
   return tables;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/connectors/source_problems.hpp>
 #include <weir/connectors/target_dialect.hpp>
 
 namespace weir::postgres {
@@ -49,6 +50,8 @@ void TableNames::follow_log(std::size_t index, const Name& logged, const SourceT
 }
 
 void TableNames::drop(std::size_t index) {
+  if (progress(index).is_suspended())
+    hand_on_({{index, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, databases::unfollowed_drop_warning(progress(index).name)}}});
   Captured removed{{index, CaptureStep::Removed{}}};
   if (!progress(index).definition.empty()) removed.change = DatabaseChange{DatabaseAction::Drop, definition(index).id()};
   hand_on_(std::move(removed));

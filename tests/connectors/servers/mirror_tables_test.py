@@ -5,7 +5,7 @@ import unittest
 
 from effort import long_only
 from harness import is_sanitized, printed_by, with_shifted_clock
-from mirrors import Bank, MirrorTest, Session
+from mirrors import Bank, MirrorTest, Session, all_tables
 from nodes import free_addresses
 
 
@@ -59,6 +59,17 @@ class Tables(MirrorTest):
         self.wait_for(self.process, lambda: "any copy in the target keeps the old name" in printed_by(self.process), "the warning")
         self.ask("mirror", "resume", "c")
         self.expect_rows("SELECT a.x, c.x FROM a, c", "2|2")
+
+    @long_only
+    def test_the_drop_of_a_skipped_table_is_reported_and_a_successor_takes_its_place(self):
+        self.begin(self.EVOLVE)
+        self.ask("mirror", "skip", "a")
+        self.expect_state("a", "skipped")
+        self.source.run("DROP TABLE a")
+        self.wait_for(self.process, lambda: "a' was dropped while the mirror did not follow it" in printed_by(self.process), "the warning")
+        self.assertEqual(self.target.run("SELECT x FROM a"), ["2"])
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY, z int); INSERT INTO a VALUES (7, 8)")
+        self.expect_equal()
 
     @long_only
     def test_a_table_that_the_target_refuses_is_held_until_the_cause_is_gone(self):
@@ -204,6 +215,22 @@ class Sources(MirrorTest):
         self.expect_state("saved", "held", "REPLICA IDENTITY")
         self.source.run("UPDATE saved SET id = 2; ALTER TABLE saved ADD PRIMARY KEY (id)")
         self.expect_equal()
+
+    def test_a_table_that_is_dropped_while_the_catalog_is_read_is_dropped_in_the_target(self):
+        self.between("postgres", "postgres")
+        self.source.run("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (LIKE a INCLUDING ALL); INSERT INTO a VALUES (1)")
+        self.mirror(self.EVOLVE, tables=all_tables(self.source))
+        self.expect_equal()
+        # The job lists the tables, and reads this view only if one has changed. The lock stops it between the two queries.
+        blocker = Session("postgres", self.source.name)
+        blocker.run("BEGIN; ALTER VIEW pg_publication_tables SET (security_barrier = false)")
+        self.source.run("ALTER TABLE a RENAME TO gone; INSERT INTO b VALUES (2)")
+        waiting = "SELECT count(*) FROM pg_locks WHERE relation = 'pg_publication_tables'::regclass AND NOT granted"
+        self.expect(lambda: self.source.run(waiting), ["1"])
+        self.source.run("DROP TABLE gone")
+        blocker.run("ROLLBACK")
+        self.expect_equal()
+        self.assertNotIn("is held", printed_by(self.process))
 
     @long_only
     def test_the_log_continues_while_a_copy_waits_for_a_transaction(self):
