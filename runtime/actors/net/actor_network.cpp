@@ -25,6 +25,34 @@ std::unique_ptr<TlsIdentity> identity_for(const ActorProcessOptions& options, Tl
       .or_throw();
 }
 
+/// A new connection, and who waits for the actor at its other end.
+struct Introduction {
+  caf::actor broker;
+  caf::io::scribe_ptr scribe;
+  std::uint16_t port = 0;
+  caf::actor asker;
+  std::uint64_t tag = 0;
+  std::function<void(const Error&)> fail;
+};
+
+/// When CAF loses a process, it reports the proxies of its actors as down, and only then queues their removal, by ID, on its I/O thread. A
+/// connection that was opened in response could overtake that removal, which would then kill the new proxy. Therefore the connection is
+/// handed to the broker only after a turn of that thread.
+caf::behavior introduce(caf::event_based_actor* self, const Introduction& call) {
+  self->system().middleman().backend().post(
+      [waiting = caf::actor_cast<caf::actor>(self)] { caf::anon_send(waiting, caf::ok_atom::value); });
+  return {[self, call](caf::ok_atom) {
+    self->request(call.broker, kIntroduction, caf::connect_atom::value, call.scribe, call.port)
+        .then(
+            [self, call](const caf::node_id&, const caf::strong_actor_ptr& other, const std::set<std::string>&) {
+              if (other) self->send(call.asker, message::Connected{call.tag, caf::actor_cast<caf::actor>(other), ""});
+              else call.fail({"it has no actor there"});
+            },
+            [self, call](const caf::error& error) { call.fail({self->system().render(error)}); });
+    self->unbecome();
+  }};
+}
+
 }  // namespace
 
 ActorNetwork::ActorNetwork(caf::actor_system& system, const ActorProcessOptions& options, TlsIdentity::Warn warn)
@@ -103,19 +131,7 @@ void ActorNetwork::connect_in_background(caf::actor asker, const std::string& ad
     if (!addresses) return fail(addresses.error());
     watch_.call(std::move(*addresses), [this, port = at.port, asker, tag, fail](Result<PeerConnection> peer) {
       if (!peer) return fail(peer.error());
-      // CAF 0.17 dereferences a null pointer when it spawns a function without arguments.
-      system_.spawn(
-          [broker = broker_, scribe = scribe_for(system_, std::move(*peer)), asker, tag, fail](caf::event_based_actor* self,
-                                                                                               std::uint16_t peer_port) {
-            self->request(broker, kIntroduction, caf::connect_atom::value, scribe, peer_port)
-                .then(
-                    [=](const caf::node_id&, const caf::strong_actor_ptr& other, const std::set<std::string>&) {
-                      if (other) self->send(asker, message::Connected{tag, caf::actor_cast<caf::actor>(other), ""});
-                      else fail({"it has no actor there"});
-                    },
-                    [=](const caf::error& error) { fail({self->system().render(error)}); });
-          },
-          port);
+      system_.spawn(introduce, Introduction{broker_, scribe_for(system_, std::move(*peer)), port, asker, tag, fail});
     });
   });
 }
