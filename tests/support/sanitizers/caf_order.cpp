@@ -8,6 +8,7 @@
 //   enqueue(message)  happens before  its destruction, also where nobody handled it
 //   one activation or handler of an actor  happens before  its next handler, and before its
 //   destruction whoever launches an actor  happens before  its first handler
+//   the end of a detached thread  happens before  the destruction of the system's modules
 //
 // The names are CAF 0.17's, mangled; against another version a name is not found and nothing is
 // intercepted.
@@ -127,4 +128,16 @@ WEIR_INTERCEPT(void, delete_message, "_ZNK3caf14memory_managed16request_deletion
   __tsan_acquire(message);
   static auto& next = WEIR_ORIGINAL(delete_message);
   next(message, decrement);
+}
+
+WEIR_INTERCEPT(void, end_detached_thread, "_ZN3caf12actor_system20dec_detached_threadsEv", void* system) {
+  __tsan_release(system);
+  static auto& next = WEIR_ORIGINAL(end_detached_thread);
+  next(system);
+}
+
+WEIR_INTERCEPT(void, await_detached_threads, "_ZN3caf12actor_system22await_detached_threadsEv", void* system) {
+  static auto& next = WEIR_ORIGINAL(await_detached_threads);
+  next(system);
+  __tsan_acquire(system);
 }
