@@ -19,6 +19,8 @@
 extern "C" {
 void __tsan_acquire(void*);
 void __tsan_release(void*);
+void AnnotateIgnoreReadsBegin(const char* file, int line);
+void AnnotateIgnoreReadsEnd(const char* file, int line);
 }
 
 namespace {
@@ -130,10 +132,14 @@ WEIR_INTERCEPT(void, delete_message, "_ZNK3caf14memory_managed16request_deletion
   next(message, decrement);
 }
 
+// The original ends by jumping to pthread_mutex_unlock. The sanitizer takes that for this function's read of the system's mutex, which would
+// follow the release, and so race with the reuse of the system's memory.
 WEIR_INTERCEPT(void, end_detached_thread, "_ZN3caf12actor_system20dec_detached_threadsEv", void* system) {
   __tsan_release(system);
   static auto& next = WEIR_ORIGINAL(end_detached_thread);
+  AnnotateIgnoreReadsBegin(__FILE__, __LINE__);
   next(system);
+  AnnotateIgnoreReadsEnd(__FILE__, __LINE__);
 }
 
 WEIR_INTERCEPT(void, await_detached_threads, "_ZN3caf12actor_system22await_detached_threadsEv", void* system) {
