@@ -40,7 +40,7 @@ class ConfinedConnectors(TokensTest):
         job = self.await_job(self.submit("alice", script), "finished", "failed", "restarting")
         self.assertEqual(job["status"], "finished", job["message"])
 
-    def expect_sum(self, script, total=7, source="t", column="n"):
+    def expect_sum(self, script, total=7, source="t", column="n", *, checkpointed=False):
         job = self.submit("alice", f"{script} SELECT CAST(SUM({column}) AS INT) AS n FROM {source};")
 
         def has_sum():
@@ -49,6 +49,8 @@ class ConfinedConnectors(TokensTest):
             return f"[{total}]" in self.weir("logs", str(job), status=None)
 
         self.wait_until(has_sum, "the sum")
+        if checkpointed:
+            self.wait_until(lambda: self.api("alice", "GET", f"jobs/{job}").get("newest_checkpoint"), "a checkpoint")
         self.weir("cancel", str(job), "--wait", status=None)
 
     def write_and_read(self, script):
@@ -62,7 +64,7 @@ class ConfinedConnectors(TokensTest):
         self.run_job(table(server.options("t")) + FILL)
         for parameters in (f"sslmode=verify-full&sslrootcert={certificate}", "sslmode=require"):
             self.expect_sum(table(server.options("t").replace("/postgres'", f"/postgres?{parameters}'")))
-        self.expect_sum(table(server.capture_options("t"), columns="n INT PRIMARY KEY NOT ENFORCED"))
+        self.expect_sum(table(server.capture_options("t"), columns="n INT PRIMARY KEY NOT ENFORCED"), checkpointed=True)
         self.assertIn("pg_drop_replication_slot('t')", self.weir("forget", "4"))
 
     def test_mysql(self):
