@@ -2,6 +2,7 @@
 """Logins to a real broker with OAuth, with the identities of clouds, and with SCRAM."""
 
 import hashlib
+import itertools
 import json
 import ssl
 import unittest
@@ -23,6 +24,7 @@ ENDPOINT = "sasl.oauthbearer.token.endpoint.url"
 HANDLER = "sasl.login.callback.handler.class"
 THROUGH_LIBRDKAFKA = {"metadata.max.age.ms": "300000"}  # the direct path does not know this setting
 issuer = cloud = broker = None
+region_numbers = itertools.count(2)
 
 
 def setUpModule():
@@ -244,9 +246,10 @@ class Msk(LoginTest):
         self.environment.update(AWS_ACCESS_KEY_ID="AKIAOWN", AWS_SECRET_ACCESS_KEY="hunter2/AKIAOWN")
 
     def check_logs_in_as(self, login, key):
-        cloud.logins.clear()
+        """The region identifies this run's logins, since the broker may validate a token after the process that sent it has ended."""
+        region = self.environment["AWS_REGION"] = f"eu-west-{next(region_numbers)}"
         self.check_reads(login)
-        self.assertEqual({(name[: len(key)], region) for name, region in cloud.logins}, {(key, "eu-west-1")})
+        self.assertEqual({name[: len(key)] for name, signed_for in cloud.logins if signed_for == region}, {key})
 
     def test_a_job_outlasts_the_keys_of_its_role(self):
         self.start_copy(
