@@ -69,6 +69,9 @@ def add_dimensions(writer, config):
 def convert(model, folder):
     sys.path.insert(0, str(installed("gguf-0.19.0", ["gguf==0.19.0", "huggingface_hub==2.8.0"])))
     gguf, hub, numpy = map(importlib.import_module, ["gguf", "huggingface_hub", "numpy"])
+    # Users of a mirror may set this timeout to years, but the library's HTTP client overflows beyond 2**31 milliseconds.
+    settings = importlib.import_module("huggingface_hub.constants")
+    settings.HF_HUB_ETAG_TIMEOUT = min(settings.HF_HUB_ETAG_TIMEOUT, 24 * 60 * 60)
     for name in ("config.json", "tokenizer.json", "tokenizer_config.json", "model.safetensors"):
         source = Path(hub.hf_hub_download(model, name)).parent
     config = json.loads((source / "config.json").read_bytes())
