@@ -44,7 +44,7 @@ void CheckpointUploader::stop() {
 void CheckpointUploader::request() {
   const std::lock_guard lock(mutex_);
   schedule_.request();
-  schedule_.on_checkpoint(SystemClock().now().ms);
+  schedule_.on_checkpoint(steady_now());
   changed_.notify_all();
 }
 
@@ -78,7 +78,7 @@ bool CheckpointUploader::wait(WaitMode mode) {
 UploaderStatus CheckpointUploader::status() const {
   const std::lock_guard lock(mutex_);
   UploaderStatus status = status_;
-  status.behind_since_ms = schedule_.behind_since_ms();
+  status.behind_since_ms = schedule_.behind_since_ms(steady_now(), SystemClock().now().ms);
   return status;
 }
 

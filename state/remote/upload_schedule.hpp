@@ -56,20 +56,23 @@ class UploadSchedule {
   }
 
   // These three track the lag: a checkpoint completes, an upload selects the newest one, and that upload is committed.
-  void on_checkpoint(std::int64_t completed_ms) {
-    behind_since_ms_ = behind_since_ms_.value_or(completed_ms);
-    unselected_since_ms_ = unselected_since_ms_.value_or(completed_ms);
+  void on_checkpoint(ProcessingTime now) {
+    behind_since_ = behind_since_.value_or(now);
+    unselected_since_ = unselected_since_.value_or(now);
   }
-  void on_selected() { unselected_since_ms_.reset(); }
-  void on_committed() { behind_since_ms_ = unselected_since_ms_; }
-  /// The completion time of the oldest checkpoint that no committed upload covers.
-  std::optional<std::int64_t> behind_since_ms() const { return behind_since_ms_; }
+  void on_selected() { unselected_since_.reset(); }
+  void on_committed() { behind_since_ = unselected_since_; }
+  /// The time of the oldest checkpoint that no committed upload covers, by the wall clock that shows `wall_ms` at `now`. The lag thus
+  /// includes neither a step of that clock nor its difference from the clock of an earlier leader.
+  std::optional<std::int64_t> behind_since_ms(ProcessingTime now, std::int64_t wall_ms) const {
+    return behind_since_ ? std::optional(wall_ms - (now - *behind_since_).count()) : std::nullopt;
+  }
 
  private:
   UploadDelays delays_;
   std::optional<ProcessingTime> resume_at_;
-  std::optional<std::int64_t> behind_since_ms_;
-  std::optional<std::int64_t> unselected_since_ms_;
+  std::optional<ProcessingTime> behind_since_;
+  std::optional<ProcessingTime> unselected_since_;
   std::int64_t failures_ = 0;
   bool is_due_ = false;
   bool is_busy_ = false;

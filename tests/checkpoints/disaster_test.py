@@ -3,11 +3,12 @@
 
 import re
 import shutil
+import time
 import unittest
 
 from catalogs import BY_REST, BY_SHOP
 from disasters import DisasterTest
-from harness import printed_by
+from harness import is_sanitized, printed_by, with_shifted_clock
 from servers import require
 from shop import FILTERED, STATE, TOTALS
 from tokens import TICKS
@@ -148,8 +149,11 @@ class Disasters(DisasterTest):
         self.weir("tune", "1", "checkpoint-interval=200ms")
         self.wait_until(lambda: "behind_since_ms" in self.upload_of(1), "a checkpoint")
         self.kill(self.nodes[0])
+        self.environment = with_shifted_clock(self.environment) | {"FAKETIME": "+1h"}
+        restarted_ms = 1000 * (time.time() + (0 if is_sanitized() else 3600))
         self.start_again(0)
         self.wait_until(lambda: "waiting for the upload" in self.weir("job", "1", status=None), "the restart")
+        self.assertGreater(self.upload_of(1)["behind_since_ms"], restarted_ms, "the lag includes the difference between the clocks")
         self.assertEqual(self.written(), before)
         self.set_outage(False)
         self.wait_for_totals()
