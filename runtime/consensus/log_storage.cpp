@@ -1,9 +1,11 @@
 #include <weir/consensus/log_storage.hpp>
 
+#include <algorithm>
 #include <random>
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include <weir/consensus/configuration.hpp>
@@ -124,6 +126,42 @@ Result<void> put_vote_and_entries(LmdbTransaction& transaction, const LogWrite& 
   return put_sealed(transaction, kVoteKey, as_span(encode(change.vote)));
 }
 
+/// Calls `visit` for each stored key and value, until it fails.
+template <class Visit>
+Result<void> for_each_stored(const LmdbTransaction& transaction, const Visit& visit) {
+  for (std::string key;;) {
+    key.push_back('\0');
+    const auto stored = transaction.at_or_after(key);
+    if (!stored.ok()) return stored.error();
+    if (!stored->has_value()) return {};
+    if (auto visited = visit(**stored); !visited.ok()) return visited;
+    key = (*stored)->key;
+  }
+}
+
+/// Whether the file is larger than a log needs that has just been compacted, and so will double.
+bool is_sparse(const LmdbTransaction& transaction, const fs::path& file) {
+  constexpr std::uint64_t kUnusedBytesPerValue = 2048;  // half a page
+  constexpr std::uint64_t kSlackBytes = 4ULL << 20;
+  std::uint64_t used = 0;
+  const auto counted = for_each_stored(transaction, [&](const LmdbTransaction::Entry& stored) -> Result<void> {
+    used += stored.value.size() + kUnusedBytesPerValue;
+    return {};
+  });
+  std::error_code error;
+  const std::uint64_t size = fs::file_size(file, error);
+  return counted.ok() && !error && size > 2 * used + kSlackBytes;
+}
+
+Result<void> copy_all(const LmdbTransaction& from, LmdbTransaction& to) {
+  return for_each_stored(from, [&](const LmdbTransaction::Entry& stored) -> Result<void> {
+    const auto room = to.reserve(stored.key, stored.value.size());
+    if (!room.ok()) return room.error();
+    std::ranges::copy(stored.value, room->begin());
+    return {};
+  });
+}
+
 }  // namespace
 
 std::uint64_t draw_id() {
@@ -203,8 +241,30 @@ Result<bool> LogStorage::pristine() const {
 }
 
 Result<void> LogStorage::write(const LmdbEnvironment::Change& change) {
+  if (auto opened = open_rewritten_file(); !opened.ok()) return opened;
   if (auto present = environment_->present(); !present.ok()) return present;
   return environment_->write(Durability::Now, change);
+}
+
+/// LMDB stores a snapshot in contiguous pages, but new entries break up those of the previous snapshot, so the file would keep growing.
+/// If the copy fails, as on a full disk, the log stays in the old file.
+void LogStorage::rewrite_if_sparse() {
+  const auto rewritten = environment_->read([&](const LmdbTransaction& old) -> Result<bool> {
+    if (!is_sparse(old, directory_ / "data.mdb")) return false;
+    const auto fill = [&](LmdbTransaction& copy) { return copy_all(old, copy); };
+    return LmdbEnvironment::create(directory_, lmdb_options(), "the cluster's log", fill).ok();
+  });
+  is_rewritten_ = rewritten.ok() && *rewritten;
+  std::ignore = open_rewritten_file();  // the next write tries again
+}
+
+Result<void> LogStorage::open_rewritten_file() {
+  if (!is_rewritten_) return {};
+  auto environment = LmdbEnvironment::open(directory_ / "data.mdb", lmdb_options());
+  if (!environment.ok()) return environment.error();
+  environment_ = std::move(environment).value();
+  is_rewritten_ = false;
+  return {};
 }
 
 Result<void> LogStorage::begin(std::uint64_t cluster, std::span<const std::byte> members) {
@@ -313,7 +373,10 @@ Result<Saved> LogStorage::save(const LogWrite& change) {
       if (auto erased = erase_entries(transaction, 0, change.first_kept); !erased.ok()) return erased;
       return put_vote_and_entries(transaction, change);
     });
-    if (written.ok()) return Saved::Everything;
+    if (written.ok()) {
+      rewrite_if_sparse();
+      return Saved::Everything;
+    }
     if (!change.only_compacts) return written.error();
   }
   const auto written = write([&](LmdbTransaction& transaction) { return put_vote_and_entries(transaction, change); });

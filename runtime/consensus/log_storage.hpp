@@ -74,6 +74,8 @@ class LogStorage {
 
   Result<void> read_identity();
   Result<void> write(const LmdbEnvironment::Change& change);
+  void rewrite_if_sparse();
+  Result<void> open_rewritten_file();
   Error damaged(const std::string& what) const;
   Result<std::optional<LogSnapshot>> snapshot_in(const LmdbTransaction& transaction) const;
   Result<void> check(const StoredLog& log) const;
@@ -82,6 +84,7 @@ class LogStorage {
   std::unique_ptr<StoreLock> lock_;
   std::unique_ptr<LmdbEnvironment> environment_;
   LogIdentity identity_;
+  bool is_rewritten_ = false;  // a copy has replaced the file that `environment_` has open
 };
 
 }  // namespace weir

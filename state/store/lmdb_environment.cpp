@@ -180,7 +180,10 @@ Result<void> LmdbEnvironment::create(const std::filesystem::path& directory, con
   {
     auto environment = open(unfinished, options);
     if (!environment.ok()) return environment.error();
-    if (auto written = (*environment)->write(Durability::Now, fill); !written.ok()) return written;
+    if (auto written = (*environment)->write(Durability::Now, fill); !written.ok()) {
+      std::filesystem::remove(unfinished, error);  // the disk may be full
+      return written;
+    }
   }
   std::filesystem::rename(unfinished, directory / "data.mdb", error);
   if (error)

@@ -2,6 +2,7 @@
 
 #include <fstream>
 #include <iterator>
+#include <random>
 
 #include <weir/consensus/configuration.hpp>
 #include <weir/consensus/log_storage.hpp>
@@ -106,6 +107,60 @@ TEST_CASE("another member's snapshot replaces everything") {
   CHECK(log.entries.size() == 1);
   CHECK(log.term_of(10) == 2);
   CHECK(log.term_of(9) == 0);
+}
+
+TEST_CASE("the file is replaced by a smaller one when the log has shrunk, and stays in use while that fails") {
+  const TemporaryDirectory directory;
+  auto storage = begun(directory);
+  const LogEntry large = command(2, std::string(100'000, 'x'));
+  storage->save({{2, 7}, 5, std::vector(100, large)}).or_throw();
+  const auto file_size = [&] { return std::filesystem::file_size(directory / "log/data.mdb"); };
+  LogSnapshot snapshot{.term = 2, .members_index = 1, .members = kMembers, .content = bytes_of("state")};
+  const auto compact_and_append = [&](std::uint64_t last_index) {
+    snapshot.index = last_index;
+    const LogWrite compaction{.vote = {2, 7}, .from = last_index + 1, .snapshot = snapshot, .first_kept = last_index};
+    CHECK(storage->save(compaction).or_throw() == Saved::Everything);
+    storage->save({{3, 8}, last_index + 1, {command(2, "later")}}).or_throw();
+  };
+
+  std::filesystem::create_directories(directory / "log/data.mdb.new/obstacle");
+  compact_and_append(104);
+  CHECK(file_size() > 10'000'000);
+  CHECK(storage->load().or_throw().entries == std::vector{large, command(2, "later")});
+
+  std::filesystem::remove_all(directory / "log/data.mdb.new");
+  compact_and_append(105);
+  CHECK(file_size() < 1'000'000);
+  const LogIdentity identity = storage->identity();
+  storage.reset();
+  storage = open(directory);
+  const StoredLog log = storage->load().or_throw();
+  CHECK(storage->identity() == identity);
+  CHECK(log.vote == Vote{3, 8});
+  CHECK(log.snapshot == snapshot);
+  CHECK(log.entries == std::vector(2, command(2, "later")));
+}
+
+TEST_CASE("the file does not keep growing while snapshots and entries of varying sizes replace each other") {
+  constexpr std::uint64_t kEntries = 256;
+  const TemporaryDirectory directory;
+  const auto storage = begun(directory);
+  std::mt19937 random(1);
+  std::uint64_t next = 5;
+  std::uintmax_t largest = 0;
+  for (std::size_t round = 0; round < 60; ++round) {
+    const LogSnapshot snapshot{
+        .index = next - 1, .term = 2, .members_index = 1, .members = kMembers, .content = Bytes(1'000'000 + 5000 * round)};
+    storage->save({.vote = {2, 7}, .from = next, .snapshot = snapshot, .first_kept = next - std::min(next - 1, kEntries)}).or_throw();
+    for (int batch = 0; batch < 4; ++batch) {
+      std::vector<LogEntry> entries;
+      while (entries.size() < kEntries / 4) entries.push_back(command(2, std::string(random() % 16'000, 'x')));
+      storage->save({{2, 7}, std::exchange(next, next + kEntries / 4), entries}).or_throw();
+    }
+    largest = std::max(largest, std::filesystem::file_size(directory / "log/data.mdb"));
+  }
+  CHECK(largest < 13'000'000);
+  CHECK(storage->load().or_throw().last_index() == next - 1);
 }
 
 TEST_CASE("a damaged entry, snapshot or vote is told, with what to do") {
