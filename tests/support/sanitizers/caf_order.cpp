@@ -19,8 +19,8 @@
 extern "C" {
 void __tsan_acquire(void*);
 void __tsan_release(void*);
-void AnnotateIgnoreReadsBegin(const char* file, int line);
-void AnnotateIgnoreReadsEnd(const char* file, int line);
+void AnnotateIgnoreReadsBegin(const char* file, int line);  // NOLINT(readability-identifier-naming): the sanitizer's name
+void AnnotateIgnoreReadsEnd(const char* file, int line);    // NOLINT(readability-identifier-naming): the sanitizer's name
 }
 
 namespace {

@@ -145,7 +145,7 @@ TEST_CASE("the file does not keep growing while snapshots and entries of varying
   constexpr std::uint64_t kEntries = 256;
   const TemporaryDirectory directory;
   const auto storage = begun(directory);
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test is to replay
   std::uint64_t next = 5;
   std::uintmax_t largest = 0;
   for (std::size_t round = 0; round < 60; ++round) {
