@@ -198,6 +198,7 @@ class Files(PausedTest):
         slow = "SELECT SUM(CHAR_LENGTH(MD5(REPEAT(CAST(k AS STRING), 20000 + x)))) FROM (SELECT DISTINCT k, x FROM t)"
         self.begin(f"shares AS {shares('x')}", f"slow AS {slow}")
         rows = 200_000
+        self.wait_seconds *= 5  # the slow view needs a minute of processor time
         self.write("t", *({"k": k, "x": 1} for k in range(10, 10 + rows)), {"k": 1, "x": 0})
         self.await_suspension("shares")
         self.await_rows("TABLE counted", [[rows + 4]])
