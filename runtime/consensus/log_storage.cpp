@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/consensus/configuration.hpp>
 #include <weir/state/big_endian.hpp>
 #include <weir/state/lmdb_pages.hpp>
@@ -18,11 +19,16 @@ namespace {
 
 namespace fs = std::filesystem;
 
+using Value = std::span<const std::byte>;
+
 constexpr std::uint32_t kFormat = 1;
 constexpr std::string_view kIdentityKey = "i";
 constexpr std::string_view kVoteKey = "v";
 constexpr std::string_view kSnapshotKey = "s";
 constexpr std::string_view kEntryPrefix = "e";
+constexpr std::string_view kEntriesEnd = "f";
+constexpr std::string_view kKeysBegin = "\x01";  // LMDB has no empty key
+constexpr std::string_view kKeysEnd = "\xff";
 constexpr std::size_t kEntryKeyBytes = 1 + sizeof(std::uint64_t);
 constexpr std::size_t kEntryHeadBytes = 9;
 constexpr std::size_t kSnapshotHeadBytes = 28;
@@ -103,16 +109,20 @@ std::optional<LogSnapshot> decode_snapshot(std::string_view text) {
   return snapshot;
 }
 
-Result<void> erase_entries(LmdbTransaction& transaction, std::uint64_t from, std::uint64_t until) {
-  std::string key = entry_key(from);
-  for (;;) {
-    auto entry = transaction.at_or_after(key);
-    if (!entry.ok()) return entry.error();
-    if (!entry->has_value() || !(*entry)->key.starts_with(kEntryPrefix)) return {};
-    key = (*entry)->key;
-    if (key.size() != kEntryKeyBytes || key >= entry_key(until)) return {};
-    if (auto erased = transaction.erase(key); !erased.ok()) return erased;
+/// Calls `visit` for each key in [from, until) and its value, until it fails. It may erase that key.
+template <class Visit>
+Result<void> for_each_stored(const LmdbTransaction& transaction, std::string_view from, std::string_view until, const Visit& visit) {
+  for (std::string key(from);; key.push_back('\0')) {
+    const auto stored = transaction.at_or_after(key);
+    if (!stored.ok()) return stored.error();
+    if (!stored->has_value() || (*stored)->key >= until) return {};
+    key = (*stored)->key;
+    if (auto visited = visit(key, (*stored)->value); !visited.ok()) return visited;
   }
+}
+
+Result<void> erase_entries(LmdbTransaction& transaction, std::uint64_t from, std::uint64_t until) {
+  return for_each_stored(transaction, entry_key(from), entry_key(until), [&](std::string_view key, Value) { return transaction.erase(key); });
 }
 
 constexpr std::uint64_t kNoEnd = ~std::uint64_t{0};
@@ -126,26 +136,13 @@ Result<void> put_vote_and_entries(LmdbTransaction& transaction, const LogWrite& 
   return put_sealed(transaction, kVoteKey, as_span(encode(change.vote)));
 }
 
-/// Calls `visit` for each stored key and value, until it fails.
-template <class Visit>
-Result<void> for_each_stored(const LmdbTransaction& transaction, const Visit& visit) {
-  for (std::string key;;) {
-    key.push_back('\0');
-    const auto stored = transaction.at_or_after(key);
-    if (!stored.ok()) return stored.error();
-    if (!stored->has_value()) return {};
-    if (auto visited = visit(**stored); !visited.ok()) return visited;
-    key = (*stored)->key;
-  }
-}
-
-/// Whether the file is larger than a log needs that has just been compacted, and so will double.
+/// Whether a copy would save space for long. It is called after a compaction, so the content may double before the next one.
 bool is_sparse(const LmdbTransaction& transaction, const fs::path& file) {
   constexpr std::uint64_t kUnusedBytesPerValue = 2048;  // half a page
   constexpr std::uint64_t kSlackBytes = 4ULL << 20;
   std::uint64_t used = 0;
-  const auto counted = for_each_stored(transaction, [&](const LmdbTransaction::Entry& stored) -> Result<void> {
-    used += stored.value.size() + kUnusedBytesPerValue;
+  const auto counted = for_each_stored(transaction, kKeysBegin, kKeysEnd, [&](std::string_view, Value value) -> Result<void> {
+    used += value.size() + kUnusedBytesPerValue;
     return {};
   });
   std::error_code error;
@@ -154,12 +151,18 @@ bool is_sparse(const LmdbTransaction& transaction, const fs::path& file) {
 }
 
 Result<void> copy_all(const LmdbTransaction& from, LmdbTransaction& to) {
-  return for_each_stored(from, [&](const LmdbTransaction::Entry& stored) -> Result<void> {
-    const auto room = to.reserve(stored.key, stored.value.size());
+  return for_each_stored(from, kKeysBegin, kKeysEnd, [&](std::string_view key, Value value) -> Result<void> {
+    const auto room = to.reserve(key, value.size());
     if (!room.ok()) return room.error();
-    std::ranges::copy(stored.value, room->begin());
+    std::ranges::copy(value, room->begin());
     return {};
   });
+}
+
+/// Syncs the directory first. Otherwise a power loss could restore the file that this one has replaced, and undo acknowledged writes.
+Result<std::unique_ptr<LmdbEnvironment>> open_data_file(const fs::path& directory) {
+  if (auto synced = sync_directory(directory); !synced.ok()) return synced.error();
+  return LmdbEnvironment::open(directory / "data.mdb", lmdb_options());
 }
 
 }  // namespace
@@ -196,7 +199,7 @@ Result<std::unique_ptr<LogStorage>> LogStorage::open(const fs::path& directory) 
     const auto identify = [&](LmdbTransaction& transaction) { return put_sealed(transaction, kIdentityKey, as_span(encode(identity))); };
     if (auto made = LmdbEnvironment::create(directory, lmdb_options(), "the cluster's log", identify); !made.ok()) return made.error();
   }
-  auto environment = LmdbEnvironment::open(directory / "data.mdb", lmdb_options());
+  auto environment = open_data_file(directory);
   if (!environment.ok()) {
     const Error& why = environment.error();
     return why.is(error_codes::kCorruptFile) ? damaged_log(directory, why.details->subject) : why;
@@ -252,7 +255,7 @@ void LogStorage::rewrite_if_sparse() {
   const auto rewritten = environment_->read([&](const LmdbTransaction& old) -> Result<bool> {
     if (!is_sparse(old, directory_ / "data.mdb")) return false;
     const auto fill = [&](LmdbTransaction& copy) { return copy_all(old, copy); };
-    return LmdbEnvironment::create(directory_, lmdb_options(), "the cluster's log", fill).ok();
+    return LmdbEnvironment::replace(directory_, lmdb_options(), "the cluster's log", fill).ok();
   });
   is_rewritten_ = rewritten.ok() && *rewritten;
   std::ignore = open_rewritten_file();  // the next write tries again
@@ -260,7 +263,7 @@ void LogStorage::rewrite_if_sparse() {
 
 Result<void> LogStorage::open_rewritten_file() {
   if (!is_rewritten_) return {};
-  auto environment = LmdbEnvironment::open(directory_ / "data.mdb", lmdb_options());
+  auto environment = open_data_file(directory_);
   if (!environment.ok()) return environment.error();
   environment_ = std::move(environment).value();
   is_rewritten_ = false;
@@ -317,16 +320,11 @@ Result<StoredLog> LogStorage::load() {
     if (!snapshot.ok()) return snapshot.error();
     log.snapshot = std::move(snapshot).value();
     log.first_index = log.snapshot ? log.snapshot->index + 1 : 1;
-    std::string key(kEntryPrefix);
-    for (;;) {
-      auto stored = transaction.at_or_after(key);
-      if (!stored.ok()) return stored.error();
-      if (!stored->has_value() || !(*stored)->key.starts_with(kEntryPrefix)) return {};
-      key = (*stored)->key;
-      std::string_view rest = std::string_view(key).substr(1);
+    return for_each_stored(transaction, kEntryPrefix, kEntriesEnd, [&](std::string_view key, Value value) -> Result<void> {
+      std::string_view rest = key.substr(kEntryPrefix.size());
       if (rest.size() != sizeof(std::uint64_t)) return damaged("it has a malformed key");
       const auto index = take_big_endian<std::uint64_t>(rest);
-      const Sealed sealed = open_sealed(key, (*stored)->value);
+      const Sealed sealed = open_sealed(key, value);
       if (!sealed.intact()) return damaged("entry " + std::to_string(index) + ": " + mismatch(sealed));
       auto entry = decode_entry(as_text(sealed.content));
       if (!entry) return damaged("entry " + std::to_string(index) + " is malformed");
@@ -334,8 +332,8 @@ Result<StoredLog> LogStorage::load() {
       if (index != log.first_index + log.entries.size())
         return damaged("entry " + std::to_string(log.first_index + log.entries.size()) + " is missing");
       log.entries.push_back(std::move(*entry));
-      key.push_back('\0');
-    }
+      return {};
+    });
   });
   if (!read.ok()) return read.error();
   if (auto checked = check(log); !checked.ok()) return checked.error();

@@ -7,7 +7,8 @@
 //               "s" -> index (8) term (8) members_index (8) members_bytes (4) members content      at most one
 //               "e" index (8) -> term (8) kind (1) content                               without gaps
 //
-// Numbers are big-endian; every value is sealed (state/sealed_value.hpp). Each call is one transaction.
+// Numbers are big-endian; every value is sealed (state/sealed_value.hpp). Each change is one transaction. After a
+// compaction, a copy may replace the file.
 //
 // A resource; one thread at a time. An Error leaves the file as it was: the disk is full, or what is there is damaged. A
 // disk that fails to sync stops the process (state/lmdb_environment.hpp). Unlike a checkpoint store, a damaged last

@@ -78,7 +78,7 @@ bool CheckpointUploader::wait(WaitMode mode) {
 UploaderStatus CheckpointUploader::status() const {
   const std::lock_guard lock(mutex_);
   UploaderStatus status = status_;
-  status.behind_since_ms = schedule_.behind_since_ms(steady_now(), SystemClock().now().ms);
+  status.behind_since_ms = schedule_.behind_since_ms({steady_now(), SystemClock().now().ms});
   return status;
 }
 

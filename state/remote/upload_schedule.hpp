@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 
+#include <weir/base/moment.hpp>
 #include <weir/base/time.hpp>
 
 namespace weir {
@@ -62,10 +63,10 @@ class UploadSchedule {
   }
   void on_selected() { unselected_since_.reset(); }
   void on_committed() { behind_since_ = unselected_since_; }
-  /// The time of the oldest checkpoint that no committed upload covers, by the wall clock that shows `wall_ms` at `now`. The lag thus
-  /// includes neither a step of that clock nor its difference from the clock of an earlier leader.
-  std::optional<std::int64_t> behind_since_ms(ProcessingTime now, std::int64_t wall_ms) const {
-    return behind_since_ ? std::optional(wall_ms - (now - *behind_since_).count()) : std::nullopt;
+  /// The time of the oldest checkpoint that no committed upload covers. It is derived from the steady clock, so that the lag includes
+  /// neither a step of the wall clock nor its difference from the clock of an earlier leader.
+  std::optional<std::int64_t> behind_since_ms(Moment now) const {
+    return behind_since_ ? std::optional(now.wall_ms_of(*behind_since_)) : std::nullopt;
   }
 
  private:

@@ -174,13 +174,19 @@ Result<std::unique_ptr<LmdbEnvironment>> LmdbEnvironment::open_read_only(
 
 Result<void> LmdbEnvironment::create(const std::filesystem::path& directory, const LmdbOptions& options, const std::string& what,
                                      const Change& fill) {
+  if (auto replaced = replace(directory, options, what, fill); !replaced.ok()) return replaced;
+  return sync_directory(directory);
+}
+
+Result<void> LmdbEnvironment::replace(const std::filesystem::path& directory, const LmdbOptions& options, const std::string& what,
+                                      const Change& fill) {
   const std::filesystem::path unfinished = directory / "data.mdb.new";
   std::error_code error;
   std::filesystem::remove(unfinished, error);
   {
     auto environment = open(unfinished, options);
-    if (!environment.ok()) return environment.error();
-    if (auto written = (*environment)->write(Durability::Now, fill); !written.ok()) {
+    auto written = environment.ok() ? (*environment)->write(Durability::Now, fill) : Result<void>(environment.error());
+    if (!written.ok()) {
       std::filesystem::remove(unfinished, error);  // the disk may be full
       return written;
     }
@@ -189,7 +195,7 @@ Result<void> LmdbEnvironment::create(const std::filesystem::path& directory, con
   if (error)
     return Error{"cannot create " + what + " in " + directory.string() + ": " + error.message(),
                  system_error_details(error.value(), directory)};
-  return sync_directory(directory);
+  return {};
 }
 
 LmdbEnvironment::~LmdbEnvironment() {

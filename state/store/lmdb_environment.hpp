@@ -93,6 +93,10 @@ class LmdbEnvironment {
   static Result<void> create(const std::filesystem::path& directory, const LmdbOptions& options, const std::string& what,
                              const Change& fill);
 
+  /// As create(), but leaves it to the caller to sync the directory. After an error, an existing data.mdb is still in place.
+  static Result<void> replace(const std::filesystem::path& directory, const LmdbOptions& options, const std::string& what,
+                              const Change& fill);
+
   /// Opens a file that exists, on a disk that may be read-only.
   static Result<std::unique_ptr<LmdbEnvironment>> open_read_only(const std::filesystem::path& file);
 

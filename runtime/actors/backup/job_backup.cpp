@@ -184,7 +184,7 @@ std::optional<UploadProgress> JobBackup::progress() const {
   if (!storage_) return std::nullopt;
   const ClusterRecords::Written& written = records_.in(context_.record_url(*storage_));
   UploadProgress progress{status_};
-  progress.status.behind_since_ms = schedule_.behind_since_ms(context_.leader.now(), context_.leader.wall_clock_ms());
+  progress.status.behind_since_ms = schedule_.behind_since_ms({context_.leader.now(), context_.leader.wall_clock_ms()});
   const std::optional<StorageError>& error = error_ && !is_fenced(written.error) ? error_ : written.error;
   progress.status.error = error ? error->message : context_.obstacle();
   progress.is_fenced = is_fenced(error);

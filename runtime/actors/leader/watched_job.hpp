@@ -12,18 +12,11 @@
 #include <vector>
 
 #include <weir/actors/cluster_control.hpp>
+#include <weir/base/moment.hpp>
 #include <weir/coordination/job_monitor.hpp>
 #include <weir/wire/machine_figures.hpp>
 
 namespace weir {
-
-/// One point in time, by both the steady clock and the wall clock.
-struct Moment {
-  ProcessingTime steady;
-  std::int64_t wall_ms = 0;
-
-  std::int64_t wall_ms_of(ProcessingTime other) const { return wall_ms + (other - steady).count(); }
-};
 
 /// Where a job runs.
 struct JobWhereabouts {

@@ -13,7 +13,7 @@ struct UploadStatus {
   std::string directory;  // the URL of the job's folder
   PublishAfter publish_after = PublishAfter::Checkpoint;
   std::uint64_t checkpoint = 0;                      // the newest one that is known to be uploaded
-  std::optional<std::int64_t> behind_since_ms = {};  // the completion time of the oldest checkpoint after that one
+  std::optional<std::int64_t> behind_since_ms = {};  // when the checkpoint after that one completed, or this leader took over
   std::uint64_t bytes = 0;                           // uploaded under this leader, or by this process
   std::string error = {};                            // why the last try failed; empty after a success
 };

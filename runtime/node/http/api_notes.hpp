@@ -74,7 +74,7 @@ constexpr ApiNote kApiNotes[] = {
     {"UploadInfo", "the uploads of a job's checkpoints to object storage"},
     {"UploadInfo.publish_after", "", R"({"enum": ["checkpoint", "upload"]})"},
     {"UploadInfo.checkpoint", "the newest checkpoint that is known to be uploaded"},
-    {"UploadInfo.behind_since_ms", "the completion time of the oldest checkpoint that no upload covers; absent if there is none"},
+    {"UploadInfo.behind_since_ms", "when the oldest checkpoint that no upload covers completed, or a new leader took over; absent if none"},
     {"UploadInfo.bytes", "the bytes of state that were uploaded under the current leader"},
     {"UploadInfo.error", "why the last try failed"},
     {"RestoreRequest.directory", "the lost cluster's checkpoint directory; the default is the leader's"},

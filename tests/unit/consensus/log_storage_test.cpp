@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <fstream>
 #include <iterator>
 #include <random>
@@ -7,10 +8,12 @@
 #include <weir/consensus/configuration.hpp>
 #include <weir/consensus/log_storage.hpp>
 
+#include "support/disk_observer.hpp"
+#include "support/in_child.hpp"
 #include "support/temporary_directory.hpp"
 
 using namespace weir;
-using weir::testing::TemporaryDirectory;
+using namespace weir::testing;
 
 namespace {
 
@@ -46,6 +49,31 @@ void damage(const std::filesystem::path& file, const std::string& text) {
   REQUIRE(found > 0);
   std::ofstream(file, std::ios::binary) << content;
 }
+
+/// A log of 6 MB, of which kCompaction leaves almost nothing.
+std::unique_ptr<LogStorage> long_log(const TemporaryDirectory& directory) {
+  auto storage = begun(directory);
+  storage->save({{2, 7}, 5, std::vector(6, command(2, std::string(1'000'000, 'x')))}).or_throw();
+  return storage;
+}
+
+const LogWrite kCompaction{.vote = {2, 7},
+                           .from = 11,
+                           .snapshot = LogSnapshot{.index = 10, .term = 2, .members_index = 1, .members = kMembers},
+                           .first_kept = 11,
+                           .only_compacts = true};
+const LogWrite kAppend{{2, 7}, 11, {command(2, "later")}};
+
+std::vector<DiskCall> disk_calls_of_compaction() {
+  const TemporaryDirectory directory;
+  const auto storage = long_log(directory);
+  const DiskObserver observer(directory / "log");
+  storage->save(kCompaction).or_throw();
+  REQUIRE(std::filesystem::file_size(directory / "log/data.mdb") < 1'000'000);
+  return observer.log();
+}
+
+bool syncs_directory(const DiskCall& call) { return call.kind == DiskCall::Kind::Sync && call.file.ends_with("/log"); }
 
 }  // namespace
 
@@ -139,6 +167,49 @@ TEST_CASE("the file is replaced by a smaller one when the log has shrunk, and st
   CHECK(log.vote == Vote{3, 8});
   CHECK(log.snapshot == snapshot);
   CHECK(log.entries == std::vector(2, command(2, "later")));
+}
+
+TEST_CASE("the log is whole after a kill at any disk call of the file's replacement") {
+  const std::size_t calls = disk_calls_of_compaction().size();
+  for (std::size_t call = 0; call < calls; ++call) {
+    CAPTURE(call);
+    const TemporaryDirectory directory;
+    const int status = in_child([&] {
+      const auto storage = long_log(directory);
+      DiskObserver observer(directory / "log");
+      observer.fail(call, DiskFault::Kill);
+      storage->save(kCompaction).or_throw();
+    });
+    REQUIRE(WTERMSIG(status) == SIGKILL);
+    const DiskObserver observer(directory / "log");
+    const auto storage = open(directory);
+    CHECK(std::ranges::any_of(observer.log(), syncs_directory));  // the rename may not have been synced
+    CHECK(storage->load().or_throw().last_index() == 10);
+    storage->save(kCompaction).or_throw();
+    CHECK(std::filesystem::file_size(directory / "log/data.mdb") < 1'000'000);
+  }
+}
+
+TEST_CASE("the log takes further entries after a full disk at any call on the copy or its directory") {
+  const std::vector<DiskCall> calls = disk_calls_of_compaction();
+  REQUIRE(syncs_directory(calls.back()));
+  REQUIRE(calls.at(calls.size() - 2).kind != DiskCall::Kind::Write);  // the copy is on disk before it is renamed
+  for (std::size_t call = 0; call < calls.size(); ++call) {
+    if (calls[call].file.ends_with("data.mdb")) continue;
+    CAPTURE(call);
+    const TemporaryDirectory directory;
+    auto storage = long_log(directory);
+    DiskObserver observer(directory / "log");
+    observer.fail(call, DiskFault::Full);
+    CHECK(storage->save(kCompaction).or_throw() == Saved::Everything);
+    storage->save(kAppend).or_throw();
+    if (syncs_directory(calls[call])) CHECK(syncs_directory(observer.log().at(call + 1)));
+    CHECK_FALSE(std::filesystem::exists(directory / "log/data.mdb.new"));
+    storage.reset();
+    const StoredLog log = open(directory)->load().or_throw();
+    CHECK(log.snapshot == kCompaction.snapshot);
+    CHECK(log.entries == kAppend.entries);
+  }
 }
 
 TEST_CASE("the file does not keep growing while snapshots and entries of varying sizes replace each other") {

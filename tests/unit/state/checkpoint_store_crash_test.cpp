@@ -19,6 +19,7 @@
 
 #include <support/checkpoint_samples.hpp>
 #include <support/disk_observer.hpp>
+#include <support/in_child.hpp>
 #include <support/temporary_directory.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include "support/skip.hpp"
@@ -104,20 +105,6 @@ void check_survivor(const std::filesystem::path& directory,
 std::string content_of(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   return {std::istreambuf_iterator<char>(in), {}};
-}
-
-/// Runs `body` in a child process and returns how it ended, as waitpid tells.
-int in_child(const std::function<void()>& body) {
-  std::fflush(nullptr);
-  const pid_t child = fork();
-  if (child == 0) {
-    std::signal(SIGABRT, SIG_DFL);
-    body();
-    _exit(0);
-  }
-  int status = 0;
-  waitpid(child, &status, 0);
-  return status;
 }
 
 /// Lives the short life in a child that is killed at one disk call. The number of finished steps; -1 when

@@ -12,11 +12,11 @@ TEST_CASE("checkpoints during an upload are due after a pause, unless something 
   schedule.on_selected();
   for (const std::int64_t completed_ms : {20, 30}) schedule.on_checkpoint({completed_ms});
   schedule.request();
-  CHECK(schedule.behind_since_ms({50}, 1050) == 1010);
+  CHECK(schedule.behind_since_ms({{50}, 1050}) == 1010);
   schedule.on_committed();
   schedule.succeed({100}, 50'000'000);
-  CHECK(schedule.behind_since_ms({100}, 1100) == 1020);
-  CHECK(schedule.behind_since_ms({100}, 9100) == 9020);
+  CHECK(schedule.behind_since_ms({{100}, 1100}) == 1020);
+  CHECK(schedule.behind_since_ms({{100}, 9100}) == 9020);
   CHECK(schedule.is_due());
   CHECK(schedule.delay({600}, UploadSchedule::Pacing::On).count() == 1500);
   CHECK(schedule.delay({600}, UploadSchedule::Pacing::Off).count() == 0);
