@@ -122,7 +122,8 @@ Result<void> for_each_stored(const LmdbTransaction& transaction, std::string_vie
 }
 
 Result<void> erase_entries(LmdbTransaction& transaction, std::uint64_t from, std::uint64_t until) {
-  return for_each_stored(transaction, entry_key(from), entry_key(until), [&](std::string_view key, Value) { return transaction.erase(key); });
+  return for_each_stored(transaction, entry_key(from), entry_key(until),
+                         [&](std::string_view key, Value) { return transaction.erase(key); });
 }
 
 constexpr std::uint64_t kNoEnd = ~std::uint64_t{0};
