@@ -342,20 +342,28 @@ if(WEIR_BUILD_TESTS)
   set_tests_properties(${tests} PROPERTIES SKIP_RETURN_CODE 77)  # see README.md
 
   # The timeouts above are those of the fast set. A long test shares its cores with others, and may first download its servers.
+  set(slowdown 1)
+  if(NOT WEIR_SANITIZE STREQUAL "off" OR CMAKE_CROSSCOMPILING)
+    set(slowdown 4)
+  endif()
+  set(long_timeout 2400)
+  set(short_tests "")
   foreach(name IN LISTS tests)
     get_test_property(${name} TIMEOUT seconds)
     if(name STREQUAL "sql/production_day_long")
       set(seconds 10800)
     elseif(name MATCHES "^(sim/(sql|cluster/.*)|sql/(soak|pyflink|random_faults|random_queries|restore_paths|matrix_[0-9]+))_long$")
       set(seconds 7200)
-    elseif(name MATCHES "_long$|^sql/(net_changes|paused_views)_test$" OR NOT seconds)
-      set(seconds 2400)
+    elseif(name MATCHES "_long$" OR NOT seconds)
+      set(seconds ${long_timeout})
+    elseif(seconds LESS long_timeout)
+      list(APPEND short_tests ${name})
     endif()
-    if(NOT WEIR_SANITIZE STREQUAL "off" OR CMAKE_CROSSCOMPILING)
-      math(EXPR seconds "4 * ${seconds}")
-    endif()
+    math(EXPR seconds "${slowdown} * ${seconds}")
     set_tests_properties(${name} PROPERTIES TIMEOUT ${seconds})
   endforeach()
+  math(EXPR long_timeout "${slowdown} * ${long_timeout}")
+  add_subdirectory(long_set)
 
   # Without a sanitizer, deploy/test gives ctest five slots for each core. A test takes two, since those that start nodes, servers or a
   # browser wait for about two thirds of their time, or three if it mostly computes. Long tests start first, so that none of them runs
