@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <doctest/doctest.h>
+#include "support/in_child.hpp"
 #include "support/skip.hpp"
 
 using namespace weir;
@@ -15,11 +16,8 @@ namespace {
 
 constexpr int kRefused = 2;
 
-int in_child(int (*act)()) {
-  const pid_t child = ::fork();
-  if (child == 0) ::_exit(act());
-  int status = 0;
-  ::waitpid(child, &status, 0);
+int exit_code_of(int (*act)()) {
+  const int status = testing::in_child([act] { ::_exit(act()); });
   return WEXITSTATUS(status);
 }
 
@@ -28,10 +26,10 @@ int in_child(int (*act)()) {
 TEST_CASE("intervals have the time in them for which the machine was suspended") {
   static const ProcessingTime before = steady_now();
   // To a child in a time namespace with this offset it is as if the machine had slept for so long.
-  const int status = in_child([] {
+  const int status = exit_code_of([] {
     if (::unshare(CLONE_NEWTIME) != 0) return kRefused;
     if (!(std::ofstream("/proc/self/timens_offsets") << "boottime 1000 0" << std::flush)) return kRefused;
-    return in_child([] { return steady_now() - before >= Duration(1'000'000) ? 0 : 1; });
+    return exit_code_of([] { return steady_now() - before >= Duration(1'000'000) ? 0 : 1; });
   });
   if (status == kRefused) weir::testing::report_skip("this user may not change a clock");
   else CHECK(status == 0);

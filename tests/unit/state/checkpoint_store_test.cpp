@@ -13,6 +13,7 @@
 #include <doctest/doctest.h>
 
 #include <support/checkpoint_samples.hpp>
+#include <support/in_child.hpp>
 #include <support/temporary_directory.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_layout.hpp>
@@ -219,16 +220,13 @@ TEST_CASE("a store is open once in a process and in one process at a time") {
   std::filesystem::create_directory_symlink(directory.path(), directory / "alias");
   CHECK(contains(refusal(directory / "alias", orders()), " is in use by this process"));
 
-  const pid_t child = fork();
-  if (child == 0) {
+  const int status = in_child([&] {
     const std::string message = refusal(directory.path(), orders());
     _exit(
         contains(message, " is in use by process " + std::to_string(getppid()) + ": stop it first")
             ? 0
             : 1);
-  }
-  int status = 0;
-  waitpid(child, &status, 0);
+  });
   CHECK(status == 0);
 
   store.reset();
@@ -309,8 +307,7 @@ TEST_CASE("the map grows with the store, also when it is opened again") {
 
 TEST_CASE("where address space is limited the store takes what it needs and leaves the rest") {
   const TemporaryDirectory directory;
-  const pid_t child = fork();
-  if (child == 0) {
+  const int status = in_child([&] {
     constexpr std::size_t kLimit = 1 << 30;  // bytes beside what the process has already
     std::size_t pages = 0;
     std::ifstream("/proc/self/statm") >> pages;
@@ -322,10 +319,7 @@ TEST_CASE("where address space is limited the store takes what it needs and leav
     for (std::uint32_t i = 0; i < 160; ++i) {
       if (!store->write(std::vector{Chunk{{1, 2, 0, i}, std::vector<std::byte>(1 << 20)}}).ok()) _exit(3);
     }
-    _exit(0);
-  }
-  int status = 0;
-  waitpid(child, &status, 0);
+  });
   CHECK(WIFEXITED(status));
   CHECK(WEXITSTATUS(status) == 0);
 }
