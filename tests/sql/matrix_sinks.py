@@ -274,16 +274,16 @@ class RedisHashes(KeyedSink):
         return f"{self.server.options()}, 'prefix' = '{self.name}:'"
 
     def for_each_key(self, command):
-        script = (
-            f"local all = redis.call('KEYS', '{self.name}:*') for i, key in ipairs(all) do all[i] = cjson.encode({command}) end return all"
-        )
-        return [json.loads(line) for line in self.server.ask(f'EVAL "{script}" 0') if line]
+        """Sends a command per key. A single script for all wide rows would block the server, which other jobs share."""
+        [keys] = map(json.loads, self.server.ask(f"KEYS {self.name}:*", options=["--json"]))
+        escaped = ("".join(f"\\x{byte:02x}" for byte in key.encode()) for key in keys)
+        return map(json.loads, self.server.ask(*(f'{command} "{key}"' for key in escaped), options=["--json"]))
 
     def changes(self, printed):
-        return [(dict(zip(words[::2], words[1::2], strict=True)), 1) for words in self.for_each_key("redis.call('HGETALL', key)")]
+        return [(row, 1) for row in self.for_each_key("HGETALL") if row]  # a running job may have deleted the key meanwhile
 
     def drop(self):
-        self.for_each_key("redis.call('DEL', key)")
+        self.for_each_key("DEL")
 
 
 SINKS = {

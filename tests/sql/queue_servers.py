@@ -42,9 +42,9 @@ class Redis(QueueServer):
         words = ["--bind", "127.0.0.1", "--port", str(self.port), "--save", "", "--requirepass", PASSWORD, *tls.split()]
         self.launch(["redis-server", *words], self.folder)
 
-    def ask(self, *commands):
-        """The texts and numbers of all replies, a line for each."""
-        command = ["redis-cli", "-h", "127.0.0.1", "-p", str(self.port), "-a", PASSWORD, "--no-auth-warning"]
+    def ask(self, *commands, options=()):
+        """The texts and numbers of all replies, a line for each. `options` are those of redis-cli."""
+        command = ["redis-cli", "-h", "127.0.0.1", "-p", str(self.port), "-a", PASSWORD, "--no-auth-warning", *options]
         done = subprocess.run(command, input="\n".join(commands), capture_output=True, encoding="utf-8", timeout=SECONDS, check=True)
         return done.stdout.splitlines()
 
