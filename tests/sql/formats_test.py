@@ -100,7 +100,7 @@ class FormatTest(QueueTest):
 
     def send(self, *messages):
         data = [json.dumps(message).encode() if isinstance(message, dict) else message for message in messages]
-        redis.ask(*(f'XADD {self.stream} * value "' + "".join(f"\\x{byte:02x}" for byte in each) + '"' for each in data))
+        redis.ask(*(f"XADD {self.stream} * value {redis.quoted(each)}" for each in data))
 
     def written(self):
         script = (

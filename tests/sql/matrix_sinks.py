@@ -276,8 +276,7 @@ class RedisHashes(KeyedSink):
     def for_each_key(self, command):
         """Sends a command per key. A single script for all wide rows would block the server, which other jobs share."""
         [keys] = map(json.loads, self.server.ask(f"KEYS {self.name}:*", options=["--json"]))
-        escaped = ("".join(f"\\x{byte:02x}" for byte in key.encode()) for key in keys)
-        return map(json.loads, self.server.ask(*(f'{command} "{key}"' for key in escaped), options=["--json"]))
+        return map(json.loads, self.server.ask(*(f"{command} {Redis.quoted(key.encode())}" for key in keys), options=["--json"]))
 
     def changes(self, printed):
         return [(row, 1) for row in self.for_each_key("HGETALL") if row]  # a running job may have deleted the key meanwhile

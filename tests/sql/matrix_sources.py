@@ -166,8 +166,7 @@ class RedisStream(Source):
         return {"place": f"{len(self.messages) + 1}-0"}
 
     def send(self, messages):
-        escaped = ["".join(f"\\x{byte:02x}" for byte in self.format.message(message)) for message in messages]
-        self.server.ask(*(f'XADD {self.name} {m.metadata["place"]} value "{value}"' for m, value in zip(messages, escaped, strict=True)))
+        self.server.ask(*(f"XADD {self.name} {m.metadata['place']} value {Redis.quoted(self.format.message(m))}" for m in messages))
 
     def options(self):
         return f"{self.server.options()}, 'stream' = '{self.name}', {self.format.options()}"

@@ -42,6 +42,11 @@ class Redis(QueueServer):
         words = ["--bind", "127.0.0.1", "--port", str(self.port), "--save", "", "--requirepass", PASSWORD, *tls.split()]
         self.launch(["redis-server", *words], self.folder)
 
+    @staticmethod
+    def quoted(data):
+        """These bytes as one word of a command."""
+        return '"' + "".join(f"\\x{byte:02x}" for byte in data) + '"'
+
     def ask(self, *commands, options=()):
         """The texts and numbers of all replies, a line for each. `options` are those of redis-cli."""
         command = ["redis-cli", "-h", "127.0.0.1", "-p", str(self.port), "-a", PASSWORD, "--no-auth-warning", *options]
