@@ -269,6 +269,7 @@ class Failures(DataflowTest):
         for view, query in views.items():
             self.sql(f"CREATE MATERIALIZED VIEW {view} AS {query}")
         self.assertEqual(len(self.views_by_job()), 1)
+        self.assertEqual(self.sql("TABLE rest"), [["1", "2"]])  # unlike CREATE, a query waits for the snapshot of a new table
         server.run("ALTER TABLE a DROP x; INSERT INTO a VALUES (2)")
         self.await_rows("TABLE ids", [[2]])
         self.wait_until(lambda: stale_views() == ["sums"], "the suspension of one view")
