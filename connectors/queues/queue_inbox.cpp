@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kMostBytes = 2 << 20;  // keeps a task busy while the thread asks for more
 constexpr Duration kKeepAlive{1'000};        // far below what any server allows a client to be silent
-constexpr Duration kSettleTimeout{3'000};    // by which a server that has stopped answering delays the end of a job
+constexpr Duration kSettleTimeout{3'000};    // by which a server that has stopped answering delays the end of a task
 constexpr std::uint64_t kMaxInFlight = 65'535;  // messages; the limit of both MQTT and AMQP
 constexpr std::uint64_t kMinInFlight = 10;      // the lowest default of a broker
 
@@ -32,12 +32,14 @@ QueueInbox::QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behi
   thread_.start([this] { serve(); });
 }
 
-QueueInbox::~QueueInbox() {
+QueueInbox::~QueueInbox() { settle(); }
+
+void QueueInbox::settle() {
   auto lock = thread_.lock_despite_failure();
-  is_ending_ = expects_end_;
+  if (std::exchange(is_ending_, true)) return;
   thread_.notify();
-  if (is_ending_) acknowledgement_left_.wait_for(lock, kSettleTimeout, [&] { return acknowledged_ >= covered_ && is_settled_; });
-  else acknowledgement_left_.wait_for(lock, 2 * kReceiveLimit, [&] { return acknowledged_ >= covered_; });
+  if (!acknowledgement_left_.wait_for(lock, kSettleTimeout, [&] { return acknowledged_ >= covered_ && is_settled_; }))
+    warn(source_, "the server has not confirmed the last acknowledgements in time, and may deliver their messages again");
 }
 
 QueueInbox::Taken QueueInbox::take() {

@@ -16,7 +16,7 @@ class QueueInbox {
   enum class Acknowledgements : std::uint8_t { Prompt, Late, Withheld };
 
   QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behind, Acknowledgements acknowledgements, OperatorContext& context);
-  /// Gives the last acknowledgement a moment to leave.
+  /// Calls settle().
   ~QueueInbox();
   QueueInbox(const QueueInbox&) = delete;
   QueueInbox& operator=(const QueueInbox&) = delete;
@@ -33,8 +33,9 @@ class QueueInbox {
   std::optional<std::uint64_t> backlog() const;
   /// The server may forget the first `count` messages that were taken.
   void acknowledge(std::uint64_t count);
-  /// The job is about to end, so the destructor waits a few seconds at most until the server has processed the acknowledgements.
-  void expect_end() { expects_end_ = true; }
+  /// Stops receiving, and waits a few seconds at most until the server has processed the acknowledgements. Otherwise the next reader, as
+  /// after a rescale, would receive their messages again. Throws nothing.
+  void settle();
 
  private:
   void serve();
@@ -59,7 +60,6 @@ class QueueInbox {
   std::uint64_t received_ = 0;  // messages, over all connections
   std::uint64_t covered_ = 0;   // of them, by a complete checkpoint
   std::uint64_t acknowledged_ = 0;
-  bool expects_end_ = false;
   bool is_ending_ = false;
   bool is_settled_ = true;
   std::optional<std::uint64_t> backlog_;  // at the server

@@ -58,7 +58,7 @@ class QueueInput {
   virtual void keep_alive() {}
   /// The server may forget the first `count` messages of this connection.
   virtual void acknowledge(std::uint64_t /*count*/) {}
-  /// The last call before a job ends. Discards messages until the server has processed all acknowledgements: closing a socket with unread
+  /// The last call before a task ends. Discards messages until the server has processed all acknowledgements: closing a socket with unread
   /// data resets the connection, and the server may then drop what it has not yet processed.
   virtual void settle() {}
   /// The server as messages name it, for the figures: "Redis at cache:6379".

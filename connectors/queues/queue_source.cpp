@@ -1,6 +1,7 @@
 #include <weir/queues/queue_source.hpp>
 
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/blocking_waits.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/downstream.hpp>
 #include <weir/queues/queue_inbox.hpp>
@@ -115,7 +116,6 @@ std::unique_ptr<AnySplitReader> QueueSplit::open_split(const std::string& /*spli
                              "; a trial run with --rows-to DIR, or a preview in the dashboard, leaves them there");
   }
   inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, context);
-  if (!context.checkpointed()) inbox_->expect_end();  // no snapshot announces it
   // Only a source description that lacks acknowledges() gets no checkpoints.
   if (reading_.acknowledging == Acknowledging::AfterCheckpoints && !context.checkpointed())
     warn(context.name(),
@@ -137,7 +137,7 @@ ReadResult QueueSplit::await_checkpoint() {
 
 void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) {
   frozen_.add(checkpoint, read_);
-  if (inbox_ && context_->last_snapshot()) inbox_->expect_end();
+  last_ = context_->last_snapshot() ? checkpoint : 0;
 }
 
 void QueueSplit::on_complete(CheckpointId checkpoint) {
@@ -145,6 +145,8 @@ void QueueSplit::on_complete(CheckpointId checkpoint) {
   if (!inbox_ || !acknowledges_late() || !covered) return;
   acknowledged_ = *covered;
   inbox_->acknowledge(acknowledged_);
+  // On a cluster, the worker is killed next, without running destructors.
+  if (checkpoint == last_) run_blocking(*context_, [this] { inbox_->settle(); });
   if (std::exchange(requested_, std::nullopt)) context_->wake_at(context_->now());  // more may have been read since the snapshot
 }
 

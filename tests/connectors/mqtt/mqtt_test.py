@@ -2,13 +2,16 @@
 """The connector mqtt against a real Mosquitto."""
 
 import re
+import signal
 import unittest
 
+from catalogs import CatalogTest
 from changelogs import check_versions
 from harness import printed_by
+from nodes import free_addresses
 from queue_servers import Mosquitto, QueueTest
 from run import SECONDS
-from servers import has_module, rows_printed_by
+from servers import PASSWORD, has_module, rows_printed_by
 from trials import TrialTest
 
 broker = None
@@ -61,6 +64,33 @@ class Topics(QueueTest):
         reader = self.follow(tables + "SELECT * FROM copied;")
         job = self.through_kills(tables + "INSERT INTO copied SELECT n FROM numbers;", lambda: len(set(rows_printed_by(reader))))
         self.wait_for(job, lambda: set(rows_printed_by(reader)) == {f"+I[{n}]" for n in range(1, 2001)}, "all rows")
+
+    def test_a_rescale_waits_until_the_broker_has_processed_the_acknowledgements(self):
+        """Only the checkpoints of a rescale cause acknowledgements here, so the broker gets thousands just before the source reconnects."""
+        broker.subscribe("weir-rescaled", "rescaled")
+        table = broker.table("rescaled", "n INT", "'topic' = 'rescaled', 'client-id' = 'weir-rescaled', 'format' = 'csv'")
+        self.checkpoint_interval = "1h"
+        [self.environment["WEIR_NODE"]] = free_addresses(1)
+        job = self.run_on(table + "TABLE rescaled;", 1, "--admin", self.environment["WEIR_NODE"])
+        for step, parallelism in enumerate("2313"):
+            broker.send("rescaled", range(5000 * step, 5000 * (step + 1)))
+            self.wait_for(job, lambda last=5000 * step + 4999: f"+I[{last}]" in printed_by(job), "the rows")
+            self.weir("rescale", "1", parallelism)
+        broker.send("rescaled", [-1])
+        self.wait_for(job, lambda: "+I[-1]" in printed_by(job), "the last row")
+        self.assertEqual(printed_by(job).count("+I["), 20_001)
+
+    def test_a_stop_warns_if_the_broker_does_not_confirm_the_acknowledgements(self):
+        broker.subscribe("weir-unconfirmed", "unconfirmed")
+        broker.send("unconfirmed", [1])
+        table = broker.table("unconfirmed", "n INT", "'topic' = 'unconfirmed', 'client-id' = 'weir-unconfirmed', 'format' = 'csv'")
+        job = self.run_on(table + "TABLE unconfirmed;", 1)
+        self.wait_for(job, lambda: rows_printed_by(job), "the row")
+        broker.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(broker.process.send_signal, signal.SIGCONT)
+        job.terminate()
+        self.assertEqual(job.wait(SECONDS), 0)
+        self.assertEqual(printed_by(job).count("has not confirmed the last acknowledgements"), 1)
 
     def test_messages_that_are_acknowledged_on_receipt_need_no_checkpoint(self):
         broker.subscribe("weir-eager", "eager")
@@ -233,6 +263,28 @@ class Sessions(TrialTest):
         options = f"{broker.options()}, 'topic' = '{shared}', 'client-id' = 'real', 'format' = 'csv'"
         self.check_contract(options, lambda: re.findall(r" as real |, c0, ", broker.log.read_text()))  # c0: a session that is kept
         self.assertEqual(self.take(2, "real", shared), [1, 2])
+
+
+class OnACluster(CatalogTest):
+    def test_no_message_counts_twice_after_a_rescale_an_upgrade_or_a_stop(self):
+        def send_and_count(numbers):
+            broker.send("counted", numbers)
+            self.await_rows("SET 'read' = 'live'; SELECT n FROM seen", [[numbers.stop]])
+            self.assertEqual(self.sql("SET 'read' = 'live'; SELECT total FROM seen"), [[str(numbers.stop)]])
+
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        self.start_cluster()
+        broker.subscribe("weir-counted", "counted")
+        script = broker.table("counted", "n INT", "'topic' = 'counted', 'client-id' = 'weir-counted', 'format' = 'csv'")
+        script += "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(*) AS total, COUNT(DISTINCT n) AS n FROM counted;"
+        (self.folder / "job.sql").write_text(script)
+        (self.folder / "edited.sql").write_text("-- Another bundle needs another worker.\n" + script)
+        self.weir("submit", "job.sql", "--parallelism", "1", "--checkpoint-interval", "1h")
+        for step, change in enumerate([("rescale", "1", "2"), ("upgrade", "1", "edited.sql"), ("stop", "1", "--wait")]):
+            send_and_count(range(3000 * step, 3000 * (step + 1)))
+            self.weir(*change)
+        self.weir("start", "1")
+        send_and_count(range(9000, 9001))
 
 
 if __name__ == "__main__":
