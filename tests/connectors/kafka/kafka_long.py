@@ -5,6 +5,7 @@ import json
 import subprocess
 import unittest
 
+from catalogs import CatalogTest
 from changelogs import changelog, check_versions
 from run import SECONDS
 from servers import Broker, Registry, ScriptTest, rows_printed_by
@@ -525,6 +526,22 @@ class Avro(ScriptTest):
             json.loads(self.registry.ask("/subjects/kinds-key/versions/latest")["schema"]),
             {"type": "record", "name": "record", "namespace": "org.apache.flink.avro.generated", "fields": [{"name": "id", "type": "int"}]},
         )
+
+
+class OnACluster(CatalogTest):
+    def test_a_stop_commits_the_offsets_of_the_last_checkpoint(self):
+        """The commit races with the end of the worker, so the job is stopped several times."""
+        broker.create("handed")
+        self.start_cluster()
+        handed = table("handed", "n INT", "'format' = 'json', 'properties.group.id' = 'next', 'properties.auto.offset.reset' = 'earliest'")
+        (self.folder / "job.sql").write_text(handed + "CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) FROM handed;")
+        self.weir("submit", "job.sql", "--parallelism", "1", "--checkpoint-interval", "1h")
+        for count in range(1, 9):
+            broker.send("handed", [{"n": count}])
+            self.await_rows("SET 'read' = 'live'; TABLE total", [[count]])
+            self.weir("stop", "1", "--wait")
+            self.assertEqual(broker.committed("next", "handed")[0], count)
+            self.weir("start", "1")
 
 
 if __name__ == "__main__":
