@@ -56,6 +56,13 @@ std::vector<std::uint16_t> listening_ports(pid_t process) {
   return ports;
 }
 
+bool catches_signal(pid_t process, int number) {
+  const std::string status = text_of("/proc/" + std::to_string(process) + "/status");
+  const std::string_view field = "SigCgt:";
+  const std::size_t at = status.find(field);
+  return at != std::string::npos && (std::stoull(status.substr(at + field.size()), nullptr, 16) >> (number - 1) & 1) != 0;
+}
+
 std::size_t resident_bytes(pid_t process) {
   std::istringstream fields(text_of("/proc/" + std::to_string(process) + "/statm"));
   std::size_t all = 0, resident = 0;

@@ -14,6 +14,8 @@ namespace weir::testing {
 std::vector<pid_t> processes_with(const std::vector<std::string>& words);
 /// The TCP ports that a process listens on.
 std::vector<std::uint16_t> listening_ports(pid_t process);
+/// Whether the process has installed a handler for the signal.
+bool catches_signal(pid_t process, int number);
 /// Of a process, in memory.
 std::size_t resident_bytes(pid_t process);
 

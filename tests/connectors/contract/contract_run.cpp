@@ -68,7 +68,11 @@ void ContractRun::resume(int parallelism, const std::vector<std::string>& option
   start(words);
 }
 
+/// A process that has only just started would die of the signal. The test gets here that early if an earlier run has delivered all rows.
 void ContractRun::stop() {
+  await("its handler for SIGTERM", [&] {
+    return std::ranges::any_of(processes_with({"--file", path("rows.json")}), [](pid_t job) { return catches_signal(job, SIGTERM); });
+  });
   process_->signal(SIGTERM);
   REQUIRE_MESSAGE(await_end() == 0, printed());
 }
