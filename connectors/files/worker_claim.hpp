@@ -2,7 +2,7 @@
 // machine that writes the same file would destroy the job's rows, and the job the program's. For the sinks of a job that has its
 // process to itself the program holds it, so that they hold none.
 //
-// Given up with the checkpoint that the job ends with, with the lock's file, since a worker's process ends without destroying its sinks.
+// Given up with the checkpoint that the job ends with, with the lock's file, since a worker's process may end without destroying its sinks.
 // A worker that is killed, and one that only publishes what another left, leave that file behind, which locks nothing. Between two
 // attempts nobody holds the lock: who writes the file then is not refused, and the next attempt finds what it did (committed_file.hpp).
 #pragma once

@@ -50,9 +50,7 @@ GroupOffsets::GroupOffsets(const KafkaCluster& cluster, const TopicWatch& watch,
       source_(std::move(source)),
       answers_(rd_kafka_queue_new(client_.handle())) {}
 
-GroupOffsets::~GroupOffsets() { await_commit(); }
-
-void GroupOffsets::await_commit() {
+GroupOffsets::~GroupOffsets() {
   if (watch_.away() || (under_way_ && !hear(kLastCommitTimeout)) || !unsent_) return;
   send();
   hear(kLastCommitTimeout);

@@ -19,7 +19,7 @@ class GroupOffsets {
  public:
   /// The watch must outlive this. `source` is its name in the pipeline.
   GroupOffsets(const KafkaCluster& cluster, const TopicWatch& watch, std::string group, std::string source);
-  /// Calls await_commit().
+  /// Gives the last commit a moment, unless the cluster is away.
   ~GroupOffsets();
   GroupOffsets(const GroupOffsets&) = delete;
   GroupOffsets& operator=(const GroupOffsets&) = delete;
@@ -28,8 +28,6 @@ class GroupOffsets {
   void commit(KafkaOffsets offsets);
   /// Takes the answer if it has come, and sends what waits.
   void proceed();
-  /// Gives the last commit a moment, unless the cluster is away.
-  void await_commit();
 
  private:
   void send();

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include <weir/connectors/warning.hpp>
-#include <weir/dataflow/blocking_waits.hpp>
 #include <weir/dataflow/log_halts.hpp>
 #include <weir/kafka/group_offsets.hpp>
 #include <weir/kafka/partition_offsets.hpp>
@@ -279,15 +278,10 @@ void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& pos
     if (position.offset > 0 && choice_.has(kafka::topic_of(split))) offsets[split] = position.offset - 1;
   }
   if (group_) uncommitted_.add(checkpoint, std::move(offsets));
-  last_checkpoint_ = context_->last_snapshot() ? checkpoint : 0;
 }
 
 void TopicReader::on_complete(CheckpointId checkpoint) {
-  auto offsets = uncommitted_.take(checkpoint);
-  if (!offsets) return;
-  group_->commit(*std::move(offsets));
-  // On a cluster, the worker is killed next, without running destructors.
-  if (checkpoint == last_checkpoint_) run_blocking(*context_, [this] { group_->await_commit(); });
+  if (auto offsets = uncommitted_.take(checkpoint)) group_->commit(*std::move(offsets));
 }
 
 }  // namespace weir

@@ -83,7 +83,7 @@ class TopicReader : public LogSplits, public CheckpointListener, public Position
   kafka::PartitionNames at_start_;                // that a checkpoint had, or that a new job found
   mutable kafka::PartitionNames at_start_ended_;  // those that the task has asked goes_on() about
   std::size_t discovered_ = 0;                    // partitions
-  OperatorContext* context_ = nullptr;
+  const OperatorContext* context_ = nullptr;
   KafkaOffsets starts_;
   KafkaOffsets ends_;  // where reading ends, if it does
   std::set<std::string> warned_;
@@ -92,7 +92,6 @@ class TopicReader : public LogSplits, public CheckpointListener, public Position
   kafka::PartitionNames read_to_end_;  // as the restored checkpoint has them
   std::vector<std::string>* stored_read_to_end_ = nullptr;
   PendingSnapshots<KafkaOffsets> uncommitted_;
-  CheckpointId last_checkpoint_ = 0;  // with which the job ends
 
   std::unique_ptr<KafkaClient> asker_;
   std::shared_ptr<kafka::Fetcher> fetcher_;  // owned with the watch and the partitions' queues

@@ -32,11 +32,9 @@ QueueInbox::QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behi
   thread_.start([this] { serve(); });
 }
 
-QueueInbox::~QueueInbox() { settle(); }
-
-void QueueInbox::settle() {
+QueueInbox::~QueueInbox() {
   auto lock = thread_.lock_despite_failure();
-  if (std::exchange(is_ending_, true)) return;
+  is_ending_ = true;
   thread_.notify();
   if (!acknowledgement_left_.wait_for(lock, kSettleTimeout, [&] { return acknowledged_ >= covered_ && is_settled_; }))
     warn(source_, "the server has not confirmed the last acknowledgements in time, and may deliver their messages again");

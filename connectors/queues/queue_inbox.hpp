@@ -16,7 +16,8 @@ class QueueInbox {
   enum class Acknowledgements : std::uint8_t { Prompt, Late, Withheld };
 
   QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behind, Acknowledgements acknowledgements, OperatorContext& context);
-  /// Calls settle().
+  /// Waits a few seconds at most until the server has processed the acknowledgements. Otherwise the next reader, as after a rescale, would
+  /// receive their messages again.
   ~QueueInbox();
   QueueInbox(const QueueInbox&) = delete;
   QueueInbox& operator=(const QueueInbox&) = delete;
@@ -33,9 +34,6 @@ class QueueInbox {
   std::optional<std::uint64_t> backlog() const;
   /// The server may forget the first `count` messages that were taken.
   void acknowledge(std::uint64_t count);
-  /// Stops receiving, and waits a few seconds at most until the server has processed the acknowledgements. Otherwise the next reader, as
-  /// after a rescale, would receive their messages again. Throws nothing.
-  void settle();
 
  private:
   void serve();

@@ -1,7 +1,6 @@
 #include <weir/queues/queue_source.hpp>
 
 #include <weir/connectors/warning.hpp>
-#include <weir/dataflow/blocking_waits.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/downstream.hpp>
 #include <weir/queues/queue_inbox.hpp>
@@ -135,18 +134,13 @@ ReadResult QueueSplit::await_checkpoint() {
   return ReadResult::cannot_read(*requested_ + kAskForCheckpointAgain - now);
 }
 
-void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) {
-  frozen_.add(checkpoint, read_);
-  last_ = context_->last_snapshot() ? checkpoint : 0;
-}
+void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) { frozen_.add(checkpoint, read_); }
 
 void QueueSplit::on_complete(CheckpointId checkpoint) {
   const std::optional<std::uint64_t> covered = frozen_.take(checkpoint);
   if (!inbox_ || !acknowledges_late() || !covered) return;
   acknowledged_ = *covered;
   inbox_->acknowledge(acknowledged_);
-  // On a cluster, the worker is killed next, without running destructors.
-  if (checkpoint == last_) run_blocking(*context_, [this] { inbox_->settle(); });
   if (std::exchange(requested_, std::nullopt)) context_->wake_at(context_->now());  // more may have been read since the snapshot
 }
 

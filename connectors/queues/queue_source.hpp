@@ -74,7 +74,6 @@ class QueueSplit : public LogSplits, public CheckpointListener, public OptionalA
   std::uint64_t read_ = 0;                    // messages since the task began
   PendingSnapshots<std::uint64_t> frozen_;    // that count at each snapshot
   std::uint64_t acknowledged_ = 0;
-  CheckpointId last_ = 0;                    // the checkpoint with which the job ends
   std::optional<ProcessingTime> requested_;  // when a checkpoint was last asked for
   std::unique_ptr<QueueInbox> inbox_;
 };

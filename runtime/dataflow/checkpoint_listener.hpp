@@ -20,7 +20,7 @@ class CheckpointListener {
   /// there, unless the source has only one split. The checkpoint may never become complete.
   virtual void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) = 0;
   /// The checkpoint is complete. Also called for the one that was restored, and more than once. If the job ends with it, the source is
-  /// destroyed next, unless it says still_publishing() (late_publishing.hpp). On a cluster, its process is killed instead.
+  /// destroyed next, unless it says still_publishing() (late_publishing.hpp).
   /// In a job that uploads its checkpoints, the call follows the upload, so later snapshots may precede it (pending_snapshots.hpp).
   virtual void on_complete(CheckpointId checkpoint) = 0;
 };

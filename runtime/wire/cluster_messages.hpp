@@ -40,8 +40,9 @@ StartWorker from_legacy(StartWorker start);
 /// Ends the job's workers up to this attempt; answered by WorkerGone for each attempt that has none any more.
 struct KillWorker {
   std::uint64_t first = 0;  // those of attempts before it stay
+  bool is_clean = false;    // the job has published its last checkpoint, so the worker first gets some time to close its operators
 };
-WEIR_LAZY_RECORD(KillWorker, first);
+WEIR_LAZY_RECORD(KillWorker, first, is_clean);
 
 /// To a node that drains: no job needs its workers or its checkpoint parts any more.
 struct MayLeave {

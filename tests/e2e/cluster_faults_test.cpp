@@ -196,6 +196,14 @@ TEST_CASE("a worker that falls silent is ended by its node, which is told apart 
   check_counts(directory / "out.csv", 200'000);
 }
 
+TEST_CASE("a job finishes although an operator never closes, and its node says so" * weir::testing::long_only()) {
+  const TemporaryDirectory directory;
+  Daemons nodes(directory / "cluster", 1, kNoNodeLoss);
+  check_finished(nodes, nodes.submit("slow_count", count_job(directory / "out.csv", 2000, {"--set", "harm=close"})));
+  check_counts(directory / "out.csv", 2000);
+  nodes.await_logged(0, "its operators did not close within 10s");
+}
+
 TEST_CASE("a record that is too large to go to another worker fails its job, with its operator and size" * weir::testing::long_only()) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 2, {"--slots", "1", "--worker-hang-timeout", "120s"});  // making it is slow under a sanitizer

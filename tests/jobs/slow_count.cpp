@@ -24,13 +24,22 @@ std::int64_t descend(const volatile std::int64_t& above) {
   return above < 0 ? 0 : descend(here) + here;
 }
 
+/// Blocks the thread that destroys it, once it is armed.
+struct BlockingDestructor {
+  mutable bool is_armed = false;
+
+  ~BlockingDestructor() {
+    if (is_armed) std::this_thread::sleep_for(std::chrono::hours(1));
+  }
+};
+
 }  // namespace
 
 WEIR_JOB(slow_count) {
   const auto count = options.number("count");
   const auto rate = options.real("rate", {.fallback = "20000"});
   const auto output = options.get("output");
-  const auto harm = options.get("harm", {.fallback = "none", .choices = {"none", "crash", "abort", "recursion", "loop", "throw"}});
+  const auto harm = options.get("harm", {.fallback = "none", .choices = {"none", "crash", "abort", "recursion", "loop", "throw", "close"}});
   const auto harm_at = options.number("harm-at", {.help = "below 0: at any number, while harmful is set", .fallback = "1000"});
   const auto harmful = options.live<bool>("harmful", {.fallback = "false"});
   const auto say_each = options.live<std::int64_t>("say-each", {.help = "a line of every so many numbers; 0: none", .fallback = "0"});
@@ -51,10 +60,11 @@ WEIR_JOB(slow_count) {
         &CountRow::key, [](std::int64_t, const CountRow& row) { return row.count; });
   }
   read.map(
-          [harm, harm_at, harmful, say_each, keys, hot](std::int64_t n) {
+          [harm, harm_at, harmful, say_each, keys, hot, closing = BlockingDestructor()](std::int64_t n) {
             if (const std::int64_t each = say_each(); each != 0 && n % each == 0) std::cout << "saw " << n << '\n';
             if (n == harm_at || (harm_at < 0 && harmful())) {
               if (harm == "crash") std::raise(SIGSEGV);
+              if (harm == "close") closing.is_armed = true;
               if (harm == "abort") std::abort();
               if (harm == "recursion") n = descend(n);
               if (harm == "throw") throw std::runtime_error("asked to fail");

@@ -286,9 +286,7 @@ class Node {
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
     if (wire::is_for_leader(packet.kind)) return to_leader(std::make_shared<Packet>(packet));
     if (packet.kind == name_of<wire::ViewAnswers>()) return views_.on_read(packet);
-    if (packet.kind != name_of<wire::Retired>() || !workers_.has(packet)) return;
-    workers_.on_retired(packet);
-    gone(packet);
+    if (packet.kind == name_of<wire::Retired>() && workers_.has(packet) && workers_.on_retired(packet)) gone(packet);
   }
 
   void to_leader(std::shared_ptr<Packet> packet) {
@@ -347,7 +345,7 @@ class Node {
 
   void on_kill_worker(const Packet& packet) {
     bundles_.forget(packet.job, packet.attempt);
-    if (!workers_.kill(packet, content<wire::KillWorker>(packet).first)) gone(packet);  // otherwise its end will be told
+    if (!workers_.kill(packet, content<wire::KillWorker>(packet))) gone(packet);  // otherwise its end will be told
   }
 
   NodeBundlesOptions bundles_options() {

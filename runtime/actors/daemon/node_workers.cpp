@@ -19,6 +19,7 @@ namespace {
 constexpr Duration kHelloWithin{30'000};
 constexpr Duration kAheadFor{600'000};  // as long as a checkpoint may take, after which a change begins
 constexpr Duration kLinger{200};        // of a process whose worker has retired: to free its memory is work that the switch can do without
+constexpr Duration kCloseTimeout{10'000};  // a source may wait 3 s for an upload, and as long for its server
 constexpr std::int64_t kSecond = 1000;  // ms; a worker that runs says something twice in each
 
 /// Why a worker whose connection is lost is of no use.
@@ -97,9 +98,19 @@ void NodeWorkers::start_those_due() {
   }
 }
 
-bool NodeWorkers::kill(const message::Packet& packet, std::uint64_t first) {
-  end(packet.job, first, packet.attempt);
+bool NodeWorkers::kill(const message::Packet& packet, const wire::KillWorker& order) {
+  const bool closes = order.is_clean && close({packet.job, packet.attempt});
+  end(packet.job, order.first, closes ? packet.attempt - 1 : packet.attempt);
   return has(packet);
+}
+
+bool NodeWorkers::close(const Key& key) {
+  const auto found = workers_.find(key);
+  if (found == workers_.end() || !found->second.handle || found->second.to_end) return false;
+  found->second.to_end = true;
+  found->second.closing = steady_now();
+  node_->send(found->second.handle, message::make_packet(key.first, key.second, wire::Retire{}));
+  return true;
 }
 
 void NodeWorkers::end(JobId job, std::uint64_t first, std::uint64_t up_to) {
@@ -120,6 +131,12 @@ void NodeWorkers::extend_lease(std::optional<ProcessingTime> deadline) {
 void NodeWorkers::tick(ProcessingTime now) {
   for (auto& [key, worker] : workers_) {
     if (worker.retired && now - *worker.retired >= kLinger) services_.kill_worker(key.first, worker.process);
+    if (worker.closing && !worker.given_up && now - *worker.closing >= kCloseTimeout) {
+      worker.given_up = true;
+      services_.log(NodeServices::Level::Warning, "the worker of job " + std::to_string(key.first) + " was killed because its operators " +
+                                                      "did not close within " + to_text(kCloseTimeout) + " after the job had ended");
+      services_.kill_worker(key.first, worker.process);
+    }
     const bool in_vain = worker.start.ahead && !worker.given_up && now - std::max(*worker.started, worker.heard) > kAheadFor;
     if (in_vain) {  // who started it may lead no more
       worker.given_up = worker.to_end = true;
@@ -199,16 +216,21 @@ std::uint32_t NodeWorkers::tell_running(const message::Packet& packet) {
   return told;
 }
 
-void NodeWorkers::on_retired(const message::Packet& packet) {
+bool NodeWorkers::on_retired(const message::Packet& packet) {
   const Key key{packet.job, packet.attempt};
   OneWorker& worker = workers_.at(key);
+  if (worker.closing) {
+    services_.kill_worker(key.first, worker.process);
+    return false;
+  }
   worker.to_end = true;
   worker.retired = steady_now();
-  if (!shares_process(key)) return;
+  if (!shares_process(key)) return true;
   node_->demonitor(worker.handle);
   node_->send_exit(worker.handle, caf::exit_reason::kill);
   forget(key);
   start_those_due();
+  return true;
 }
 
 std::vector<message::Packet> NodeWorkers::on_ended(const WorkerEnd& end) {

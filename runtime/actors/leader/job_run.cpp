@@ -371,11 +371,11 @@ void JobRun::carry_out(const effect::Go& go) {
   apply_wish(job_.record().wish);
 }
 
-void JobRun::carry_out(const effect::Kill&) {
+void JobRun::carry_out(const effect::Kill& kill) {
   job_.waits_for_slots = false;
   if (change_.switches()) return job_.tell_workers(wire::Retire{});
   job_.show(JobPhase::Stopping);
-  job_.tell_workers(wire::KillWorker{});
+  job_.tell_workers(wire::KillWorker{.is_clean = kill.is_clean});
   end_if_gone();
 }
 

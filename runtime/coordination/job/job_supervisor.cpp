@@ -262,7 +262,7 @@ void JobSupervisor::tear_down() {
   phase_ = Phase::Stopping;
   coordinator_.stop();
   journal_->interrupted();
-  if (deployed) effects_.push_back(effect::Kill{});
+  if (deployed) effects_.emplace_back(effect::Kill{.is_clean = outcome_ && outcome_->ended_with != 0});
   else end(*outcome_);
 }
 

@@ -76,7 +76,9 @@ struct GiveUp {
   std::string why = {};
 };
 /// End every task of the attempt: answered by gone().
-struct Kill {};
+struct Kill {
+  bool is_clean = false;  // the job ends, and all tasks have published its last checkpoint
+};
 struct Warn {
   std::string text;
 };

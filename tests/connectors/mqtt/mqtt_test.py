@@ -267,16 +267,22 @@ class Sessions(TrialTest):
 
 class OnACluster(CatalogTest):
     def test_no_message_counts_twice_after_a_rescale_an_upgrade_or_a_stop(self):
+        self.count_through_changes("counted", "")
+
+    def test_no_message_counts_twice_if_it_is_acknowledged_on_receipt(self):
+        self.count_through_changes("received", ", 'acknowledge' = 'on-receipt'")
+
+    def count_through_changes(self, topic, options):
         def send_and_count(numbers):
-            broker.send("counted", numbers)
+            broker.send(topic, numbers)
             self.await_rows("SET 'read' = 'live'; SELECT n FROM seen", [[numbers.stop]])
             self.assertEqual(self.sql("SET 'read' = 'live'; SELECT total FROM seen"), [[str(numbers.stop)]])
 
         self.environment["SHOP_PASSWORD"] = PASSWORD
         self.start_cluster()
-        broker.subscribe("weir-counted", "counted")
-        script = broker.table("counted", "n INT", "'topic' = 'counted', 'client-id' = 'weir-counted', 'format' = 'csv'")
-        script += "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(*) AS total, COUNT(DISTINCT n) AS n FROM counted;"
+        broker.subscribe(f"weir-{topic}", topic)
+        script = broker.table("t", "n INT", f"'topic' = '{topic}', 'client-id' = 'weir-{topic}', 'format' = 'csv'{options}")
+        script += "CREATE MATERIALIZED VIEW seen AS SELECT COUNT(*) AS total, COUNT(DISTINCT n) AS n FROM t;"
         (self.folder / "job.sql").write_text(script)
         (self.folder / "edited.sql").write_text("-- Another bundle needs another worker.\n" + script)
         self.weir("submit", "job.sql", "--parallelism", "1", "--checkpoint-interval", "1h")

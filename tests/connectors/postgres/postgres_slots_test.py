@@ -211,6 +211,29 @@ class OnCluster(ClusterTest):
         self.assertIn("SELECT pg_drop_replication_slot('remains');", self.weir("forget", "copy"))
         self.assertEqual(slots("remains"), ["remains"])
 
+    def test_a_slot_is_dropped_on_stop_but_not_at_a_change_or_a_cancellation(self):
+        def copy_a_change():
+            database.run("UPDATE passing SET n = n + 1")
+            self.wait_until(lambda: database.run("TABLE passed") == database.run("TABLE passing"), "the copy")
+
+        create("passing")
+        database.run("CREATE TABLE passed (id int PRIMARY KEY, n int)")
+        self.environment["SHOP_PASSWORD"] = PASSWORD
+        script = declare("passing", "passing", ", 'debezium.slot.drop.on.stop' = 'true'")
+        script += f"CREATE TABLE passed ({COLUMNS}) WITH ({database.options('passed')}); INSERT INTO passed TABLE passing;"
+        self.start_nodes(1)
+        self.weir("submit", self.script("copy.sql", script), "--parallelism", "1")
+        copy_a_change()
+        self.weir("rescale", "copy", "2")
+        copy_a_change()
+        self.weir("upgrade", "copy", self.script("edited.sql", "-- Another bundle needs another worker.\n" + script))
+        copy_a_change()
+        self.weir("cancel", "copy", "--wait")
+        self.weir("start", "copy")
+        copy_a_change()
+        self.weir("stop", "copy", "--wait")
+        self.assertEqual(slots("passing"), [])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -165,6 +165,7 @@ TEST_CASE("a job runs, takes checkpoints, finishes with one and ends when it is 
   CHECK(bench.last<effect::Commit>().afterwards == Barrier::Afterwards::End);
   bench.publish(2);
   CHECK(bench.outcome() == JobOutcome{State::Finished, "", 0, 2});
+  CHECK(bench.last<effect::Kill>().is_clean);
 }
 
 TEST_CASE("a job that continues from a savepoint publishes what that covers, and numbers its checkpoints behind it") {
@@ -552,6 +553,7 @@ TEST_CASE("a job quits in whatever phase it is, once everything of it is gone") 
   bench.quit();
   CHECK(bench.all<effect::Ended>().empty());
   CHECK(bench.all<effect::Kill>().size() == 1);
+  CHECK_FALSE(bench.last<effect::Kill>().is_clean);
   bench.supervisor.gone(bench.now);
   bench.carry_out();
   CHECK(bench.outcome().state == State::Stopped);
