@@ -109,6 +109,9 @@ void PartitionReader::pass_on_warnings() {
 
 ReadResult PartitionReader::wait() {
   if (stage_ == Stage::Gone) return ReadResult::nothing_new();
+  const bool awaits_transaction = options_.ends_with_log && next_ >= 0 && next_ < *options_.end && options_.view->end == next_;
+  if (awaits_transaction && options_.warned.insert("transaction").second)
+    warn(context_.name(), name_ + " has an open transaction at offset " + std::to_string(next_) + "; waiting until it ends or times out");
   if (stage_ != Stage::Fetching || !options_.view->ends_at(next_)) return ReadResult::cannot_read();
   if (options_.end_time && wall_time(context_).ms - kEndTimeGrace.count() >= options_.end_time->ms) stage_ = Stage::Ended;
   return ReadResult::nothing_new();

@@ -158,13 +158,21 @@ KafkaOffsets TopicReader::end_offsets(const kafka::PartitionNames& partitions) {
   if (!continued_) require_partitions(reading_.end_offsets, partitions, ".end_offsets");
   if (reading_.end == KafkaEnd::Never && reading_.end_offsets.empty()) return {};
   if (reading_.skips_partitions_without_end) return reading_.end_offsets;
-  KafkaOffsets ends =
-      reading_.end == KafkaEnd::Committed ? committed_ends(partitions) : told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
+  KafkaOffsets ends = reading_.end == KafkaEnd::Committed ? committed_ends(partitions) : high_watermarks(partitions);
   for (const auto& [split, given] : reading_.end_offsets) {
     const bool now_comes_first = reading_.end != KafkaEnd::Never && ends.contains(split) && ends.at(split) < given;
     if (!now_comes_first) ends[split] = given;
   }
   return ends;
+}
+
+// The last stable offset would omit committed messages: those behind an open transaction, and those of a transaction whose commit the
+// broker has confirmed before writing its marker.
+KafkaOffsets TopicReader::high_watermarks(const kafka::PartitionNames& partitions) {
+  KafkaCluster cluster = reading_.cluster;
+  cluster.settings["isolation.level"] = "read_uncommitted";
+  KafkaClient client(KafkaClient::Role::Reader, cluster, {});
+  return told(kafka::end_offsets(client, partitions, kOffsetPatience));
 }
 
 // A consumer commits nothing for a partition from which it has read nothing, so an empty partition needs no offset.

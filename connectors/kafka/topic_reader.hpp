@@ -68,6 +68,7 @@ class TopicReader : public LogSplits, public CheckpointListener, public Position
   KafkaOffsets start_offsets(const kafka::PartitionNames& partitions);
   KafkaOffsets committed_starts(const kafka::PartitionNames& partitions);
   KafkaOffsets end_offsets(const kafka::PartitionNames& partitions);
+  KafkaOffsets high_watermarks(const kafka::PartitionNames& partitions);
   KafkaOffsets committed_ends(const kafka::PartitionNames& partitions);
   /// Whether the split ends where its partition ended when the task began.
   bool ends_with_log(const std::string& split) const;

@@ -151,6 +151,31 @@ TEST_CASE_FIXTURE(ChangingTopics, "a bounded job notices a topic that was made a
   CHECK(DrivenSource(reading_on(nightly), stored).read().size() == 10);
 }
 
+TEST_CASE_FIXTURE(ChangingTopics, "a bounded job waits for an open transaction and reads the messages behind it") {
+  WEIR_NEEDS_BROKER();
+  for (const bool is_direct : {true, false}) {
+    for (const bool commits : {true, false}) {
+      for (const int behind : {0, 2}) {
+        auto source = source_of("open-" + std::to_string(int{is_direct}) + std::to_string(int{commits}) + std::to_string(behind));
+        INFO(source.topic);
+        source.end = KafkaEnd::Now;
+        if (!is_direct) source.settings["fetch.min.bytes"] = "1";
+        std::unique_ptr<DrivenSource<std::string>> reader;
+        Texts expected;
+        write_in_transaction(broker(), source.topic, "open", commits ? TransactionEnd::Commit : TransactionEnd::Abort, [&] {
+          expected = write(source.topic, 0, behind);
+          const PrintedErrors errors;
+          reader = std::make_unique<DrivenSource<std::string>>(source);
+          reader->await([&] { return errors.has("has an open transaction at offset 0"); });
+        });
+        if (commits) expected.insert(expected.begin(), "open");
+        if (behind > 0) write(source.topic, 100, 101);  // too late
+        CHECK(reader->read() == expected);
+      }
+    }
+  }
+}
+
 TEST_CASE_FIXTURE(ChangingTopics, "a marker in the place of the last message shows a new topic, unless compaction may have left the gap") {
   WEIR_NEEDS_BROKER();
   auto source = source_of("gaps");

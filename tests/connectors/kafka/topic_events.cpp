@@ -47,7 +47,8 @@ void expire_before(const Broker& broker, const std::string& topic, std::int64_t 
   await_admin(answers);
 }
 
-void write_in_transaction(const Broker& broker, const std::string& topic, const std::string& value, TransactionEnd end) {
+void write_in_transaction(const Broker& broker, const std::string& topic, const std::string& value, TransactionEnd end,
+                          const std::function<void()>& before_end) {
   KafkaClient client(KafkaClient::Role::Writer, {broker.address()}, {{"transactional.id", "test"}});
   require_done(rd_kafka_init_transactions(client.handle(), kEventPatienceMs));
   std::ignore = client.partitions(topic, Duration(kEventPatienceMs));  // otherwise the message may wait a second for them
@@ -55,6 +56,7 @@ void write_in_transaction(const Broker& broker, const std::string& topic, const 
   rd_kafka_producev(client.handle(), RD_KAFKA_V_TOPIC(topic.c_str()), RD_KAFKA_V_PARTITION(0),
                     RD_KAFKA_V_VALUE(const_cast<char*>(value.data()), value.size()), RD_KAFKA_V_END);
   rd_kafka_flush(client.handle(), kEventPatienceMs);
+  if (before_end) before_end();
   const auto finish = end == TransactionEnd::Commit ? rd_kafka_commit_transaction : rd_kafka_abort_transaction;
   require_done(finish(client.handle(), kEventPatienceMs));
 }
