@@ -32,6 +32,13 @@ KafkaOffsets told(const Result<KafkaOffsets>& offsets, const std::string& whose 
   return *offsets;
 }
 
+/// A client that sees offsets beyond the last stable one. Committed messages can lie there: those behind an open transaction, and those
+/// of a transaction whose commit the broker has confirmed before writing its marker.
+KafkaClient uncommitted_reader(KafkaCluster cluster) {
+  cluster.settings["isolation.level"] = "read_uncommitted";
+  return {KafkaClient::Role::Reader, cluster, {}};
+}
+
 void require_partitions(const KafkaOffsets& offsets, const kafka::PartitionNames& partitions, const std::string& option) {
   const auto wrong =
       std::ranges::find_if(offsets, [&](const auto& given) { return !partitions.contains(given.first) || given.second < 0; });
@@ -134,8 +141,9 @@ KafkaOffsets TopicReader::start_offsets(const kafka::PartitionNames& partitions)
       break;
     case KafkaStart::Kind::Time: {
       // Later than all messages is the end, as it was before the question.
-      KafkaOffsets ends = told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
-      starts = told(kafka::offsets_at(*asker_, partitions, reading_.start.time(), kOffsetPatience));
+      KafkaClient client = uncommitted_reader(reading_.cluster);
+      KafkaOffsets ends = told(kafka::end_offsets(client, partitions, kOffsetPatience));
+      starts = told(kafka::offsets_at(client, partitions, reading_.start.time(), kOffsetPatience));
       starts.merge(ends);
       return starts;
     }
@@ -166,12 +174,8 @@ KafkaOffsets TopicReader::end_offsets(const kafka::PartitionNames& partitions) {
   return ends;
 }
 
-// The last stable offset would omit committed messages: those behind an open transaction, and those of a transaction whose commit the
-// broker has confirmed before writing its marker.
 KafkaOffsets TopicReader::high_watermarks(const kafka::PartitionNames& partitions) {
-  KafkaCluster cluster = reading_.cluster;
-  cluster.settings["isolation.level"] = "read_uncommitted";
-  KafkaClient client(KafkaClient::Role::Reader, cluster, {});
+  KafkaClient client = uncommitted_reader(reading_.cluster);
   return told(kafka::end_offsets(client, partitions, kOffsetPatience));
 }
 

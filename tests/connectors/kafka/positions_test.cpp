@@ -1,6 +1,7 @@
 // Where a source begins, goes on and ends, while topics change under it.
 #include <doctest/doctest.h>
 
+#include <ctime>
 #include <fstream>
 
 #include <weir/kafka/kafka.hpp>
@@ -172,6 +173,31 @@ TEST_CASE_FIXTURE(ChangingTopics, "a bounded job waits for an open transaction a
         if (behind > 0) write(source.topic, 100, 101);  // too late
         CHECK(reader->read() == expected);
       }
+    }
+  }
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a job that starts at a time skips the earlier messages behind an open transaction") {
+  WEIR_NEEDS_BROKER();
+  for (const bool is_direct : {true, false}) {
+    for (const bool has_later : {true, false}) {
+      auto source = source_of("timed-" + std::to_string(int{is_direct}) + std::to_string(int{has_later}));
+      INFO(source.topic);
+      if (!is_direct) source.settings["fetch.min.bytes"] = "1";
+      // The transaction's message has the current time, and the broker accepts times up to an hour ahead.
+      const std::int64_t start_ms = (std::time(nullptr) + 1'800) * 1'000;
+      source.start = KafkaStart::at(EventTime{start_ms});
+      const auto write_later = [&] { write_topic(broker().address(), source.topic, {{.value = "later", .time_ms = start_ms}}); };
+      std::unique_ptr<DrivenSource<std::string>> reader;
+      write_in_transaction(broker(), source.topic, "open", TransactionEnd::Commit, [&] {
+        write(source.topic, 0, 40);
+        if (has_later) write_later();
+        reader = std::make_unique<DrivenSource<std::string>>(source);
+        int reads = 0;
+        reader->await([&] { return ++reads > 10; });
+      });
+      if (!has_later) write_later();
+      CHECK(reader->read(1) == Texts{"later"});
     }
   }
 }
