@@ -127,9 +127,14 @@ class Broker(Server):
         return b"broker 1 at" in self.kcat("-L", "-m", "1", check=False)
 
     def create(self, *topics):
+        def is_ready(topic):
+            """The metadata names the leader of a partition before the broker serves it."""
+            count = self.kcat("-L", "-t", topic, "-X", "allow.auto.create.topics=true").count(b"leader 1")
+            return count >= 3 and self.kcat("-Q", *(f"-t{topic}:{n}:-1" for n in range(count)), check=False).count(b"offset") >= count
+
         for topic in topics:
             deadline = time.monotonic() + SECONDS
-            while self.kcat("-L", "-t", topic, "-X", "allow.auto.create.topics=true").count(b"leader 1") < 3:
+            while not is_ready(topic):
                 assert time.monotonic() < deadline, f"the topic {topic} did not come"
 
     def request(self, key, version, *parts):
