@@ -21,6 +21,7 @@ from shop import ShopTest
 
 SERVER_SCRIPTS = Path(__file__).resolve().parents[1] / "connectors"
 PASSWORD = "open sesame"
+START_SECONDS = 600  # a script may first download its server, or wait for another test that does
 PSQL = max(Path("/usr/lib/postgresql").glob("*/bin/psql"), default="psql")  # Debian's wrapper takes longer to start than a query
 
 
@@ -75,7 +76,7 @@ class Server:
             )
         for cleanup in (process.kill, lambda: process.wait(SECONDS), lambda: process.send_signal(ends_by)):  # the last runs first
             unittest.addModuleCleanup(cleanup)
-        deadline = time.monotonic() + SECONDS
+        deadline = time.monotonic() + START_SECONDS
         while not self.answers():
             if process.poll() is not None or time.monotonic() > deadline:
                 if process.returncode == 3:
