@@ -274,12 +274,14 @@ class RedisHashes(KeyedSink):
         return f"{self.server.options()}, 'prefix' = '{self.name}:'"
 
     def for_each_key(self, command):
-        """Sends a command per key. A single script for all wide rows would block the server, which other jobs share."""
+        """Runs a script per key. A single script for all wide rows would block the server, which other jobs share."""
         [keys] = map(json.loads, self.server.ask(f"KEYS {self.name}:*", options=["--json"]))
-        return map(json.loads, self.server.ask(*(f"{command} {Redis.quoted(key.encode())}" for key in keys), options=["--json"]))
+        script = f"return cjson.encode(redis.call('{command}', KEYS[1]))"  # ten times as fast as the JSON output of redis-cli
+        return map(json.loads, self.server.ask(*(f'EVAL "{script}" 1 {Redis.quoted(key.encode())}' for key in keys)))
 
     def changes(self, printed):
-        return [(row, 1) for row in self.for_each_key("HGETALL") if row]  # a running job may have deleted the key meanwhile
+        replies = filter(None, self.for_each_key("HGETALL"))  # a running job may have deleted the key meanwhile
+        return [(dict(zip(reply[::2], reply[1::2], strict=True)), 1) for reply in replies]
 
     def drop(self):
         self.for_each_key("DEL")
