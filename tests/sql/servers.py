@@ -122,7 +122,8 @@ class Broker(Server):
         ]
 
     def kcat(self, *words, stdin=b"", check=True):
-        return subprocess.run(["kcat", "-b", self.address, *words], input=stdin, capture_output=True, timeout=SECONDS, check=check).stdout
+        command = ["kcat", "-b", self.address, "-m", "60", *words]  # a busy broker can exceed the default of 5 s for metadata
+        return subprocess.run(command, input=stdin, capture_output=True, timeout=SECONDS, check=check).stdout
 
     def answers(self):
         return b"broker 1 at" in self.kcat("-L", "-m", "1", check=False)
